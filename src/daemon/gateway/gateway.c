@@ -3,8 +3,8 @@
 
 #include "common/clock.h"
 #include "host/host.h"
+#include "host/neighbour_probe.h"
 #include "host/packet.h"
-#include "host/resolver.h"
 #include "host/sender.h"
 
 #include "ipc/checker.h"
@@ -29,7 +29,7 @@
 /* A switch may answer a broadcast from its cache, so each reply to one is followed by a unicast.
  * Once a gateway answers those, a reply to a broadcast counts only for a new MAC address. */
 struct target {
-    struct resolver resolver;
+    struct neighbour_probe probe;
     uint64_t unicast_ns;    /* when such a unicast was last sent; 0 once it is answered */
     uint64_t search_ns;     /* when to broadcast if a run's unicast stays unanswered; 0: never */
     unsigned confirmations; /* consecutive answers to such unicasts */
@@ -89,8 +89,8 @@ static struct target *find_target(struct prober *prober, const struct conf_addre
         if (!conf_check_gateway(prober->conf, i, &gateway) ||
             !conf_address_equal(&gateway, address))
             continue;
-        if (!conf_address_equal(&target->resolver.address, address))
-            *target = (struct target){.resolver.address = *address};
+        if (!conf_address_equal(&target->probe.address, address))
+            *target = (struct target){.probe.address = *address};
         return target;
     }
     return NULL;
@@ -105,8 +105,8 @@ static bool answers_unicast(const struct target *target)
 static int search(const struct prober *prober, struct target *target)
 {
     target->search_ns = 0;
-    resolver_note_broadcast(&target->resolver);
-    return send_probe(prober, &target->resolver.address, NULL);
+    neighbour_probe_note_broadcast(&target->probe);
+    return send_probe(prober, &target->probe.address, NULL);
 }
 
 /* Starts one run of a check. Returns 0 or -errno. */
@@ -116,11 +116,11 @@ static int start_check(struct prober *prober, const struct conf_address *address
 
     if (target == NULL)
         return -EINVAL;
-    target->resolver.has_mac &= answers_unicast(target);
-    if (!target->resolver.has_mac || target->resolver.misses > 0)
+    target->probe.has_mac &= answers_unicast(target);
+    if (!target->probe.has_mac || target->probe.misses > 0)
         return search(prober, target);
     target->search_ns = clock_now_ns() + REPLY_NS;
-    return send_probe(prober, address, resolver_next(&target->resolver));
+    return send_probe(prober, address, neighbour_probe_next(&target->probe));
 }
 
 /* Handles a received frame, and returns true if it passes a check. */
@@ -130,17 +130,17 @@ static bool handle_frame(struct prober *prober, const struct frame_binding *bind
 
     if (target == NULL)
         return false;
-    const bool counts = resolver_note(&target->resolver, binding);
+    const bool counts = neighbour_probe_note(&target->probe, binding);
 
     target->search_ns = 0;
-    if (target->resolver.was_broadcast) {
+    if (target->probe.was_broadcast) {
         const bool is_new_router = answers_unicast(target) && counts;
         const bool has_missed = !answers_unicast(target) && target->unicast_ns != 0;
 
         if (is_new_router || has_missed)
             target->confirmations = 0;
         target->unicast_ns = clock_now_ns();
-        (void)send_probe(prober, &binding->address, resolver_next(&target->resolver));
+        (void)send_probe(prober, &binding->address, neighbour_probe_next(&target->probe));
     } else if (binding->is_solicited && clock_now_ns() - target->unicast_ns < REPLY_NS) {
         target->unicast_ns = 0;
         target->confirmations++;

@@ -39,7 +39,7 @@ void neighbours_refresh_gateway(struct gateway *gateway, struct netlink *netlink
         (void)rtnetlink_get_neighbour(netlink, &gateway->address, ifindex, &neighbour);
     gateway->known = neighbour.has_mac;
     memcpy(gateway->mac, neighbour.mac, FRAME_MAC_BYTES);
-    resolver_aim(&gateway->resolver, &gateway->address, gateway->known ? gateway->mac : NULL);
+    neighbour_probe_aim(&gateway->probe, &gateway->address, gateway->known ? gateway->mac : NULL);
 }
 
 /* Records the frame if it is the reply of the gateway or a suspect for a sample address. */
@@ -147,8 +147,8 @@ static void note_survey_reply(const struct keeper *keeper, struct interface *int
     struct link_survey *survey = &interface->neighbours.survey;
     const bool is_ipv4 = host->address.family == AF_INET;
     const uint32_t address = is_ipv4 ? bytes_get32(host->address.bytes) : 0;
-    const bool is_gateway = resolver_note(&interface->gateways[is_ipv4 ? 0 : 1].resolver, host);
-    const bool is_named = resolver_note(&interface->neighbours.named, host);
+    const bool is_gateway = neighbour_probe_note(&interface->gateways[is_ipv4 ? 0 : 1].probe, host);
+    const bool is_named = neighbour_probe_note(&interface->neighbours.named, host);
     const bool was_asked = is_gateway || is_named || (address != 0 && address == survey->host);
     const enum reach_level level = is_gateway ? REACH_GATEWAY : REACH_HOST;
 
@@ -243,7 +243,7 @@ void neighbours_resolve_gateway(struct keeper *keeper, struct interface *interfa
         return;
     gateway->asked_ns = clock_now_ns();
     neighbours_read(keeper, interface);
-    if (!gateway->resolver.has_mac)
+    if (!gateway->probe.has_mac)
         switch_port_probe(keeper, interface,
                           (struct sender_probe){SENDER_FOR_HOST, &gateway->address, NULL});
 }
@@ -326,11 +326,11 @@ void neighbours_probe(struct keeper *keeper, unsigned vip, uint64_t since_ns)
 }
 
 static void probe_itself(struct keeper *keeper, struct interface *interface,
-                         struct resolver *resolver)
+                         struct neighbour_probe *probe)
 {
     switch_port_probe(
         keeper, interface,
-        (struct sender_probe){SENDER_FOR_HOST, &resolver->address, resolver_next(resolver)});
+        (struct sender_probe){SENDER_FOR_HOST, &probe->address, neighbour_probe_next(probe)});
 }
 
 /* Returns the known host with that IPv4 address, or NULL. */
@@ -351,7 +351,7 @@ static void survey_named(struct keeper *keeper, struct interface *interface, uin
     bytes_put(address.bytes, 4, named);
     if (named == 0 || conf_address_equal(&address, &interface->gateways[0].address))
         return;
-    resolver_aim(&neighbours->named, &address, known != NULL ? known->binding.mac : NULL);
+    neighbour_probe_aim(&neighbours->named, &address, known != NULL ? known->binding.mac : NULL);
     probe_itself(keeper, interface, &neighbours->named);
 }
 
@@ -381,7 +381,7 @@ static enum reach_level surveyed_level(const struct interface *interface)
     const enum reach_level level = interface->neighbours.survey.level;
 
     for (unsigned family = 0; level < REACH_HOST && family < KEEPER_FAMILIES; family++)
-        if (interface->gateways[family].resolver.answers_only_broadcast)
+        if (interface->gateways[family].probe.answers_only_broadcast)
             return REACH_HOST;
     return level;
 }
@@ -413,7 +413,7 @@ void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named)
 
         has_gateway |= gateway != NULL;
         if (gateway != NULL)
-            probe_itself(keeper, interface, &gateway->resolver);
+            probe_itself(keeper, interface, &gateway->probe);
     }
     if (last.level == REACH_GATEWAY)
         return; /* other hosts would add nothing, so leave them alone */

@@ -5,8 +5,8 @@
 #include "base/family.h"
 
 #include "host/frame.h"
+#include "host/neighbour_probe.h"
 #include "host/proxy.h"
-#include "host/resolver.h"
 #include "host/rtnetlink.h"
 #include "ipc/ipc.h"
 
@@ -33,9 +33,9 @@ struct link_survey {
 
 struct neighbours {
     struct link_survey survey;
-    struct resolver named; /* for survey.named */
-    unsigned survey_turn;  /* counts the hosts that surveys have tried */
-    uint64_t tried_ns;     /* when the last of them was tried */
+    struct neighbour_probe named; /* for survey.named */
+    unsigned survey_turn;         /* counts the hosts that surveys have tried */
+    uint64_t tried_ns;            /* when the last of them was tried */
     bool is_open;
     int fds[KEEPER_FAMILIES]; /* collect all ARP and neighbour advertisements; never polled */
     uint64_t read_ns;         /* when the sockets were last drained */
@@ -85,8 +85,8 @@ struct gateway {
     struct conf_address address;
     uint64_t looked_up_ns; /* 0: never */
     uint8_t mac[FRAME_MAC_BYTES];
-    struct resolver resolver; /* what the keeper itself has seen */
-    uint64_t asked_ns;        /* by neighbours_resolve_gateway() */
+    struct neighbour_probe probe; /* what the keeper itself has seen */
+    uint64_t asked_ns;            /* by neighbours_resolve_gateway() */
     struct gateway_proxy proxy;
 };
 

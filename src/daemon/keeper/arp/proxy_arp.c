@@ -176,7 +176,7 @@ static bool is_gateway(struct keeper *keeper, struct interface *interface,
     if (!may_be_proxied(binding))
         return false;
     neighbours_read(keeper, interface); /* for the reply to neighbours_resolve_gateway() */
-    return memcmp(gateway->resolver.mac, mac, FRAME_MAC_BYTES) == 0;
+    return memcmp(gateway->probe.mac, mac, FRAME_MAC_BYTES) == 0;
 }
 
 static struct proxy_suspects *suspects_for(struct interface *interface,

@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: MIT
-vg_units(frame.c kernel.c own_addresses.c proxy.c resolver.c sender.c vrrp.c)
+vg_units(frame.c kernel.c neighbour_probe.c own_addresses.c proxy.c sender.c vrrp.c)
 vg_units(host_busy.c LINK namespace)

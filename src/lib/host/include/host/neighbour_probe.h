@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 /*
- * resolver: finds out whether a host itself replies. A switch may answer a broadcast from its cache
- * although the host is unreachable, so the probes are unicasts, and a broadcast only looks for a
- * new MAC address [SPEC R160, RFC 1122 2.3.2.1]. Does no I/O.
+ * neighbour_probe: finds out whether a host itself replies. A switch may answer a broadcast from
+ * its cache although the host is unreachable, so the probes are unicasts, and a broadcast only
+ * looks for a new MAC address [SPEC R160, RFC 1122 2.3.2.1]. Does no I/O.
  */
 #pragma once
 
 #include "host/frame.h"
 
-struct resolver {
+struct neighbour_probe {
     struct conf_address address;
     uint8_t mac[FRAME_MAC_BYTES];
     bool has_mac;
@@ -18,15 +18,15 @@ struct resolver {
 };
 
 /* Sets the host to probe. If it is a new one, `mac` is its MAC address, or NULL if unknown. */
-void resolver_aim(struct resolver *resolver, const struct conf_address *address,
-                  const uint8_t *mac);
+void neighbour_probe_aim(struct neighbour_probe *probe, const struct conf_address *address,
+                         const uint8_t *mac);
 
 /* Counts a probe, and returns its destination, or NULL for a broadcast. */
-const uint8_t *resolver_next(struct resolver *resolver);
+const uint8_t *neighbour_probe_next(struct neighbour_probe *probe);
 
 /* Notes that the caller broadcasts a probe out of turn. */
-void resolver_note_broadcast(struct resolver *resolver);
+void neighbour_probe_note_broadcast(struct neighbour_probe *probe);
 
 /* Notes any received frame. Returns false unless it is the host's, and no mere confirmation of the
  * known MAC address after a broadcast. */
-bool resolver_note(struct resolver *resolver, const struct frame_binding *binding);
+bool neighbour_probe_note(struct neighbour_probe *probe, const struct frame_binding *binding);

@@ -20,19 +20,9 @@
 /* Limit per loop iteration, so that a flood cannot starve other work. */
 #define READS_MAX 64
 
-/* How long after a unicast a frame is taken for its reply. */
-#define REPLY_NS (100 * NS_PER_MS)
-
-/* One such frame proves nothing: it may answer a broadcast of the kernel. */
-#define CONFIRMATIONS_NEEDED 4
-
-/* A switch may answer a broadcast from its cache, so each reply to one is followed by a unicast.
- * Once a gateway answers those, a reply to a broadcast counts only for a new MAC address. */
 struct target {
     struct neighbour_probe probe;
-    uint64_t unicast_ns;    /* when such a unicast was last sent; 0 once it is answered */
-    uint64_t search_ns;     /* when to broadcast if a run's unicast stays unanswered; 0: never */
-    unsigned confirmations; /* consecutive answers to such unicasts */
+    uint64_t search_ns; /* when to broadcast if a run's unicast stays unanswered; 0: never */
 };
 
 struct prober {
@@ -96,17 +86,12 @@ static struct target *find_target(struct prober *prober, const struct conf_addre
     return NULL;
 }
 
-static bool answers_unicast(const struct target *target)
-{
-    return target->confirmations >= CONFIRMATIONS_NEEDED;
-}
-
 /* Broadcasts a probe, because another router may have taken over without announcing itself. */
-static int search(const struct prober *prober, struct target *target)
+static void search(const struct prober *prober, struct target *target)
 {
     target->search_ns = 0;
     neighbour_probe_note_broadcast(&target->probe);
-    return send_probe(prober, &target->probe.address, NULL);
+    (void)send_probe(prober, &target->probe.address, NULL);
 }
 
 /* Starts one run of a check. Returns 0 or -errno. */
@@ -116,11 +101,10 @@ static int start_check(struct prober *prober, const struct conf_address *address
 
     if (target == NULL)
         return -EINVAL;
-    target->probe.has_mac &= answers_unicast(target);
-    if (!target->probe.has_mac || target->probe.misses > 0)
-        return search(prober, target);
-    target->search_ns = clock_now_ns() + REPLY_NS;
-    return send_probe(prober, address, neighbour_probe_next(&target->probe));
+    const uint8_t *to = neighbour_probe_next_cautiously(&target->probe);
+
+    target->search_ns = to != NULL ? clock_now_ns() + NEIGHBOUR_PROBE_REPLY_NS : 0;
+    return send_probe(prober, address, to);
 }
 
 /* Handles a received frame, and returns true if it passes a check. */
@@ -130,21 +114,12 @@ static bool handle_frame(struct prober *prober, const struct frame_binding *bind
 
     if (target == NULL)
         return false;
-    const bool counts = neighbour_probe_note(&target->probe, binding);
+    const bool counts = neighbour_probe_note(&target->probe, binding, clock_now_ns());
 
     target->search_ns = 0;
-    if (target->probe.was_broadcast) {
-        const bool is_new_router = answers_unicast(target) && counts;
-        const bool has_missed = !answers_unicast(target) && target->unicast_ns != 0;
-
-        if (is_new_router || has_missed)
-            target->confirmations = 0;
-        target->unicast_ns = clock_now_ns();
-        (void)send_probe(prober, &binding->address, neighbour_probe_next(&target->probe));
-    } else if (binding->is_solicited && clock_now_ns() - target->unicast_ns < REPLY_NS) {
-        target->unicast_ns = 0;
-        target->confirmations++;
-    }
+    if (target->probe.was_broadcast)
+        (void)send_probe(prober, &binding->address,
+                         neighbour_probe_confirm(&target->probe, clock_now_ns()));
     return counts;
 }
 
@@ -192,7 +167,7 @@ static void search_overdue(struct prober *prober, struct loop *loop)
         if (target->search_ns > loop->now_ns)
             loop_wake_at(loop, target->search_ns);
         else if (target->search_ns != 0)
-            (void)search(prober, target);
+            search(prober, target);
     }
 }
 

@@ -145,10 +145,12 @@ static void note_survey_reply(const struct keeper *keeper, struct interface *int
                               const struct frame_binding *host)
 {
     struct link_survey *survey = &interface->neighbours.survey;
+    const uint64_t now_ns = clock_now_ns();
     const bool is_ipv4 = host->address.family == AF_INET;
     const uint32_t address = is_ipv4 ? bytes_get32(host->address.bytes) : 0;
-    const bool is_gateway = neighbour_probe_note(&interface->gateways[is_ipv4 ? 0 : 1].probe, host);
-    const bool is_named = neighbour_probe_note(&interface->neighbours.named, host);
+    const bool is_gateway =
+        neighbour_probe_note(&interface->gateways[is_ipv4 ? 0 : 1].probe, host, now_ns);
+    const bool is_named = neighbour_probe_note(&interface->neighbours.named, host, now_ns);
     const bool was_asked = is_gateway || is_named || (address != 0 && address == survey->host);
     const enum reach_level level = is_gateway ? REACH_GATEWAY : REACH_HOST;
 

@@ -232,7 +232,8 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     const uint8_t *mac = find_host(keeper, entry, binding);
     if (mac == NULL || is_ignored_mac(keeper, mac))
         return;
-    keeper->vips[entry->vip].is_contradicted = true;
+    if (!proxy_arp_is_proxied(keeper, entry->vip, binding))
+        keeper->vips[entry->vip].is_contradicted = true;
     if (frame_may_be_reply(binding))
         probe_note_reply(keeper, entry->vip);
     if (!may_report(keeper->listen.conflicts[entry->vip], mac, entry->index))

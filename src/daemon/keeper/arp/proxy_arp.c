@@ -194,6 +194,14 @@ static bool is_proven_proxy(struct keeper *keeper, struct interface *interface,
     return proxy_is_proven(proxy_find_suspect(suspects_for(interface, reply), reply->mac));
 }
 
+bool proxy_arp_is_proxied(struct keeper *keeper, unsigned vip, const struct frame_binding *reply)
+{
+    struct interface *interface = interfaces_of_vip(keeper, vip);
+
+    return may_be_proxied(reply) && (is_gateway(keeper, interface, reply, reply->mac) ||
+                                     is_proven_proxy(keeper, interface, reply));
+}
+
 /* A peer's address is no sample here, because keepalived on that peer would answer for it. */
 static bool is_excluded_for_suspect(const void *arg, const struct conf_address *address)
 {

@@ -19,6 +19,9 @@ enum proxy_arp_result {
 enum proxy_arp_result proxy_arp_test(struct keeper *keeper, unsigned vip,
                                      const struct frame_binding *reply);
 
+/* True for a reply to an ordinary probe that comes from the default gateway or a proven proxy. */
+bool proxy_arp_is_proxied(struct keeper *keeper, unsigned vip, const struct frame_binding *reply);
+
 /* Classifies the host `mac`, which claims a VIP's address in `binding`. May send probes that help
  * classify the gateway's next frame. */
 enum ipc_frame proxy_arp_classify(struct keeper *keeper, unsigned vip,

@@ -314,7 +314,8 @@ static uint32_t checks_to_report(const struct core *core, uint8_t vip)
     if (config->checks == config->service_checks)
         return config->checks;
     for (uint8_t node = 0; node < core->config.node_count; node++)
-        if (core->members[node].record.seq != 0 && members_protocol(core, node) < PROTOCOL_1_3)
+        if (core->members[node].record.seq != 0 &&
+            !members_can(core, node, CAN_HASH_SERVICE_CHECKS))
             return config->checks;
     return core->phase == PHASE_HELLO ? 0 : config->service_checks;
 }

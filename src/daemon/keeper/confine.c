@@ -5,6 +5,7 @@
  */
 #include "confine.h"
 
+#include "common/array.h"
 #include "launch/privilege.h"
 #include "log/log.h"
 #include "sandbox/sandbox.h"
@@ -37,8 +38,7 @@ static const struct sandbox_call calls[] = {
 
 int confine_keeper(const struct confine *confine)
 {
-    const struct sandbox_list list = {calls, sizeof(calls) / sizeof(calls[0]),
-                                      .uses_sockets = true};
+    const struct sandbox_list list = {calls, ARRAY_SIZE(calls), .uses_sockets = true};
     int result = privilege_drop_keeper(!confine->is_witness, confine->may_kill);
 
     if (result < 0)

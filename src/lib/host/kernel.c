@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "host/kernel.h"
 
+#include "common/array.h"
+#include "common/number.h"
 #include "host/netlink.h"
 
 #include <linux/if.h>
@@ -12,7 +14,6 @@
 #include <linux/ipv6.h>
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -68,7 +69,7 @@ bool kernel_is_switch(const char *kind)
 {
     static const char *const kinds[] = {"bridge", "bond", "team", "openvswitch"};
 
-    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
         if (strcmp(kind, kinds[i]) == 0)
             return true;
     return false;
@@ -261,11 +262,14 @@ bool kernel_address_is_parked(const struct kernel_address *address)
 
 bool kernel_release_is_at_least(const char *release, unsigned major, unsigned minor)
 {
-    char *end;
-    const unsigned long its_major = strtoul(release, &end, 10);
-    const unsigned long its_minor = *end == '.' ? strtoul(end + 1, NULL, 10) : 0;
+    uint64_t its_major;
+    uint64_t its_minor = 0;
 
-    return end == release || its_major > major || (its_major == major && its_minor >= minor);
+    if (!number_next(&release, 10, &its_major))
+        return true;
+    if (*release == '.')
+        (void)number_scan(release + 1, 10, &its_minor);
+    return its_major > major || (its_major == major && its_minor >= minor);
 }
 
 bool kernel_release_has_mark(const char *release)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "host/local.h"
 
+#include "text/buffer.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -74,17 +76,9 @@ void local_list_nodes(const struct conf *conf, char *text, size_t size)
 void local_list_addresses(const struct conf_address *addresses, size_t count, char *text,
                           size_t size)
 {
-    size_t used = 0;
-
-    (void)snprintf(text, size, "none");
-    for (size_t i = 0; i < count; i++) {
-        const int length = snprintf(text + used, size - used, "%s%s", i == 0 ? "" : ", ",
-                                    CONF_ADDRESS_STRING(&addresses[i]));
-        if (length < 0 || (size_t)length >= size - used) {
-            if (size > 4)
-                memcpy(text + size - 4, "...", 4);
+    (void)snprintf(text, size, "%s", count == 0 ? "none" : "");
+    for (size_t i = 0; i < count; i++)
+        if (!buffer_append_or_mark(text, size, "%s%s", buffer_separator(text, ", "),
+                                   CONF_ADDRESS_STRING(&addresses[i])))
             return;
-        }
-        used += (size_t)length;
-    }
 }

@@ -5,6 +5,7 @@
  */
 #include "host/packet.h"
 
+#include "common/array.h"
 #include "common/bytes.h"
 
 #include <arpa/inet.h>
@@ -136,9 +137,9 @@ static const struct sock_filter link_code[] = {
     REQUIRE(BPF_H, FRAME_LINK_MAGIC_AT, FRAME_LINK_MAGIC),
     BPF_STMT(BPF_RET | BPF_K, CAPTURE_BYTES),
 };
-#define LINK_CODE_LENGTH   (sizeof(link_code) / sizeof(link_code[0]))
-#define TARGET_CODE_LENGTH (sizeof(target_code) / sizeof(target_code[0]))
-#define HEAD_CODE_LENGTH   (sizeof(arp_code) / sizeof(arp_code[0]))
+#define LINK_CODE_LENGTH   ARRAY_SIZE(link_code)
+#define TARGET_CODE_LENGTH ARRAY_SIZE(target_code)
+#define HEAD_CODE_LENGTH   ARRAY_SIZE(arp_code)
 _Static_assert(sizeof(arp_code) == sizeof(advertisement_code), "the same shape");
 #define CODE_MAX (HEAD_CODE_LENGTH + TARGET_CODE_LENGTH + 2 * CONF_ADDRESSES_MAX + LINK_CODE_LENGTH)
 _Static_assert(CODE_MAX <= BPF_MAXINSNS, "a filter for every address");

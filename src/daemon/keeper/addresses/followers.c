@@ -10,6 +10,7 @@
 #include "routes/routes.h"
 #include "virtual_mac/virtual_mac.h"
 
+#include "common/array.h"
 #include "common/clock.h"
 #include "common/span.h"
 
@@ -53,7 +54,7 @@ static const struct follower followers[] = {
      .step = route_metric_step},
 };
 
-#define FOLLOWER_COUNT (sizeof(followers) / sizeof(followers[0]))
+#define FOLLOWER_COUNT ARRAY_SIZE(followers)
 
 void followers_open(struct keeper *keeper)
 {

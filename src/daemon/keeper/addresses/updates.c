@@ -24,16 +24,17 @@
 #include "virtual_mac/virtual_mac.h"
 
 #include "common/clock.h"
+#include "common/number.h"
 #include "conf/routed.h"
 #include "host/local.h"
 #include "log/log.h"
+#include "text/textfile.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -205,14 +206,14 @@ void updates_open_sysctl(struct copies *copies)
     copies->has_sysctl = copies->sysctl_fd >= 0;
 }
 
-static long read_sysctl(const struct copies *copies)
+static int64_t read_sysctl(const struct copies *copies)
 {
-    char text[16] = "";
+    char text[16];
 
     if (!copies->has_sysctl || lseek(copies->sysctl_fd, 0, SEEK_SET) < 0 ||
-        read(copies->sysctl_fd, text, sizeof(text) - 1) < 0)
+        textfile_read_fd(copies->sysctl_fd, text, sizeof(text)) < 0)
         return 0;
-    return strtol(text, NULL, 10);
+    return number_leading(text, 10);
 }
 
 /* True if the copy attracts no traffic. Returns the previous result if the kernel query fails. */

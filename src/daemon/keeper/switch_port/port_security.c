@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "switch_port/port_security.h"
 
+#include "common/array.h"
 #include "common/clock.h"
 
 /* The wait after each unanswered attempt. The last one repeats. */
 static const uint16_t waits_ms[] = {125, 1000, 4000, 30000};
 
-#define LAST_WAIT (sizeof(waits_ms) / sizeof(waits_ms[0]) - 1)
+#define LAST_WAIT (ARRAY_SIZE(waits_ms) - 1)
 
 #define PROMPT_SPACING_NS (2 * NS_PER_S)
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "virtual_mac/mac_rules.h"
 
+#include "common/array.h"
 #include "common/clock.h"
 #include "common/name.h"
 #include "common/sole.h"
@@ -324,7 +325,7 @@ struct port_match {
 };
 
 static const uint16_t vlan_tags[] = {0, ETH_P_8021Q, ETH_P_8021AD};
-#define VLAN_TAG_COUNT (sizeof(vlan_tags) / sizeof(vlan_tags[0]))
+#define VLAN_TAG_COUNT ARRAY_SIZE(vlan_tags)
 
 /* Matches the outermost EtherType, which expression_match_ethertype() skips if it is a VLAN tag. */
 static void match_type(struct nftnl_rule *rule, uint32_t operation, uint16_t type)
@@ -369,7 +370,7 @@ static void put_port_commands(struct transaction *work, const struct mac_plan *p
                    {MAC_RELEASE, SET_RELEASED, MAC_RULES_LINGER_MS},
                    {MAC_RELEASE, SET_HELD, 0}};
 
-    for (size_t i = 0; i < sizeof(effects) / sizeof(effects[0]); i++) {
+    for (size_t i = 0; i < ARRAY_SIZE(effects); i++) {
         struct nftnl_rule *rule = add_command_rule(work, plan, effects[i].command);
 
         load_port(rule, (struct port_match){NFT_META_OIF, tag});

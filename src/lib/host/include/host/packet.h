@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include "common/array.h"
 #include "common/fnv.h"
 #include "host/frame.h"
 
@@ -13,7 +14,7 @@
 #define PACKET_FRAMES_MAX 32
 
 /* Wraps an array of BPF instructions. */
-#define PACKET_FILTER(code) ((struct sock_fprog){sizeof(code) / sizeof((code)[0]), code})
+#define PACKET_FILTER(code) ((struct sock_fprog){ARRAY_SIZE(code), code})
 
 /* Attaches a filter to any socket, and locks it. Returns 0 or -errno. */
 int packet_attach_filter(int fd, struct sock_fprog filter);

@@ -29,7 +29,7 @@ struct leftover {
     uint64_t nodes;     /* bitmask of those nodes; 0: the mark is not set */
     struct mono heard;  /* when the link last delivered a frame; 0 until one of them replies */
     enum reason waits;  /* why this node does not claim the VIP meanwhile, or REASON_NONE */
-    uint8_t misses;     /* probes since the last reply whose silence counts */
+    uint8_t misses;     /* unanswered probes that count, since the last reply */
     uint8_t doubts;     /* consecutive attempts in which no other host replied either */
     bool is_virtual;    /* a virtual MAC has replied after the lease */
     bool probes_passed; /* probes were known to pass when the mark was set */
@@ -93,7 +93,7 @@ struct conflict {
 struct verify {
     uint32_t holder; /* id of the holder being verified, or ID_NONE */
     enum verified result;
-    bool is_untested; /* event.frame.is_untested */
+    bool is_untested; /* no probe has been seen to pass the port [SPEC R161] */
     bool waits;       /* waiting for a reply until `next` */
     bool is_proxied;  /* the reply came from what may be an ARP proxy */
     uint8_t pings;    /* routed VIP: bitmask of enum ping_result since the last probe */

@@ -34,7 +34,8 @@
 /* Probes become slow after this many attempts in which no other host replied either. */
 #define DOUBTS_MAX 6U
 
-/* The keeper reports a neighbour's reply only when it is asked again. */
+/* The keeper reports a neighbour's reply only with the next request, so the reply is known this
+ * many attempts later. */
 #define REPORT_LAG 2U
 
 /* In available mode, an address without a lifetime counts for this long. */
@@ -55,8 +56,8 @@ static uint64_t dead_nodes(const struct core *core, uint64_t nodes)
     return nodes;
 }
 
-/* Returns when the kernel of a node that was dead at `died` must have dropped the addresses. Its
- * long timers are coarse. */
+/* Returns when the addresses must have expired on a node that was dead at `died`. The margin allows
+ * for the kernel's coarse timers. */
 static struct mono lifetime_ends_after(const struct core *core, uint8_t vip, uint8_t node,
                                        struct mono died)
 {
@@ -87,10 +88,10 @@ bool leftover_may_predate_start(const struct core *core, uint8_t vip)
 }
 
 /*
- * Might a silent kernel have the addresses in quorum mode? With a virtual MAC, it stops replying
- * before they expire [SPEC R89]. If it has never replied, a closed port shows that its host runs,
- * or the probes may be lost on the way. The lifetime then clears the mark, so an address without
- * one has to rely on the probes.
+ * Might a silent kernel have the addresses in quorum mode? With a virtual MAC, the kernel stops
+ * replying before the addresses expire [SPEC R89]. A kernel that has never replied may still run: a
+ * closed UDP port shows that, and the network may drop the probes. In these cases only the lifetime
+ * clears the mark. An address without a lifetime has to rely on the probes.
  */
 static bool silence_proves_nothing(const struct core *core, uint8_t vip)
 {
@@ -181,7 +182,8 @@ static void update_wait(struct core *core, uint8_t vip)
 }
 
 /* Probes the marked node. Where only its kernel matters, the probe is a unicast, which no switch
- * answers from its cache. But on an untested port, only such a cache may ever have replied. */
+ * answers from its cache. On an untested port the probe is a broadcast, because the earlier replies
+ * may all have come from such a cache. */
 static void probe_kernel(struct core *core, uint8_t vip, uint8_t node)
 {
     const bool is_unicast = core->leftovers[vip].nodes == BIT(node) &&
@@ -199,8 +201,9 @@ static bool probe_with_peers(struct core *core, uint8_t vip, uint8_t node)
     return has_received;
 }
 
-/* Probes the node, but pauses halfway until another host on the link has replied: an outage that
- * covers all probes covers that moment too. Returns false during the pause. */
+/* Probes the node, but pauses halfway until another host on the link has replied. That reply shows
+ * that no outage of this node's port has lasted through all probes. Returns false during the pause.
+ */
 static bool probe_with_neighbours(struct core *core, uint8_t vip, uint8_t node)
 {
     const struct leftover *mark = &core->leftovers[vip];
@@ -285,9 +288,9 @@ static bool may_be_from(const struct core *core, uint8_t vip, uint8_t node, uint
            ((core->links[node].vips & BIT(vip)) == 0 && macs_owner(core, mac) == NODE_NONE);
 }
 
-/* In quorum mode, if only its engine hangs, the node's keeper removes the addresses within the
- * lease, and clients then wait for the next probe. Otherwise the addresses stay for seconds, and
- * slow probes leave room for the announcements. */
+/* Records a reply, and schedules the next probe. In quorum mode, a node whose engine hangs removes
+ * the addresses within the lease, and clients then wait for that probe. Otherwise the addresses
+ * stay for seconds, and slow probes leave room for the announcements. */
 static void note_reply(struct core *core, const struct event *event, const struct member *member)
 {
     const uint8_t vip = event->frame.vip;

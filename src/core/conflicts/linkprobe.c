@@ -21,7 +21,7 @@
 
 /* The round of a suspicion in which link probes start. One lost heartbeat needs only the first. */
 #define FIRST_ROUND 2U
-/* The round of the last link probe, whose reply has time to arrive before the death. */
+/* The last round with a link probe. Its reply can still arrive before the node is declared dead. */
 #define LAST_ROUND (SUSPICION_ROUNDS - 1U)
 
 /* The number of unanswered link probes before a failover. A count is used instead of a timeout, so
@@ -334,8 +334,8 @@ static void stop_probing(struct core *core, uint8_t vip)
     *probe = (struct linkprobe){.round = probe->round, .sent = probe->sent};
 }
 
-/* A node that receives nothing would miss the holder's reply too. Its link probes are slow, and
- * slower if it has neighbours to probe instead. */
+/* A node that receives nothing would miss the holder's reply too. The node therefore sends few link
+ * probes, and even fewer if it has neighbours to probe instead. */
 static bool is_worth_probing(const struct core *core, const struct linkprobe *probe)
 {
     const uint64_t slow_ns = probe->has_neighbours ? NS_PER_S : UNHEARD_SPACING_NS;

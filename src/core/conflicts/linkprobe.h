@@ -8,10 +8,11 @@ bool linkprobe_is_possible(const struct core *core, uint8_t vip);
 bool linkprobe_is_silent(const struct core *core, uint8_t node);
 /* Returns the time between unanswered probes for that node. */
 uint64_t linkprobe_spacing_ns(const struct member *member);
-/* Sends a link probe to `mac`, or to all if that is MAC_NONE, once per step. A holder's kernel
- * replies to it, and so does its daemon. */
+/* Sends a link probe to `mac`, or to all hosts if that is MAC_NONE, at most once per step. A
+ * holder's kernel replies to it, and in mode available so does its daemon. */
 void linkprobe_send(struct core *core, uint8_t vip, uint64_t mac);
-/* Does a link probe go out in this step, by the rounds of the suspicion of `node`? [SPEC R74] */
+/* Returns true if the current round of the suspicion of `node` is due a link probe, and counts that
+ * probe [SPEC R74]. */
 bool linkprobe_take_turn(struct core *core, uint8_t vip, uint8_t node);
 /* Probes the gateway or other hosts, unless the link has delivered a frame since `since`. */
 void linkprobe_ask_neighbours(struct core *core, uint8_t vip, struct mono since);

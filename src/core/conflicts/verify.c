@@ -221,7 +221,7 @@ void verify_on_frame(struct core *core, const struct event *event, uint64_t mac)
     if (!verify->waits || holder == NODE_NONE || event->frame.address != verify->turn)
         return;
     if (event->frame.is_unasked)
-        return; /* it arrives even if the probe was lost */
+        return; /* an announcement arrives even if the probe was lost */
     if (event->frame.is_virtual || macs_is_reported(core, holder, mac)) {
         finish_probe(core, vip, VERIFIED_YES);
     } else if (frame_is_proxied(event) || (core->links[holder].vips & BIT(vip)) == 0) {

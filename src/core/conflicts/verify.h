@@ -6,7 +6,7 @@
 void verify_step(struct core *core);
 /* Notes whether the keeper has yet to see a probe pass the VIP's port [SPEC R161]. */
 void verify_set_untested(struct core *core, uint8_t vip, bool is_untested);
-/* Would the holder's kernel get a probe, and this node the reply, as far as has been seen? */
+/* Are probes known to reach the holder's kernel, and its replies to reach this node? */
 bool verify_probes_pass(const struct core *core, uint8_t vip);
 struct mono verify_deadline(const struct core *core);
 /* Handles a frame in which `mac` uses an address of the VIP. */

@@ -38,7 +38,7 @@
 /* How long an engine that has closed its socket may take to exit before it is killed. */
 #define END_WAIT_MS 200
 
-/* The same after a clean shutdown, when no failover waits for it. */
+/* The same limit after a clean shutdown, which no failover waits for. */
 #define STOPPED_END_WAIT_MS 2000
 
 /* A killed engine may have to be swapped in before it can exit. */

@@ -181,8 +181,8 @@ static struct conf_address derive_link_local(const uint8_t mac[static FRAME_MAC_
 
 /*
  * OVN sends a VIP's traffic to the port that last solicited it in the usual way, which includes the
- * anonymous form. So only the holder may use that form; it needs it, because the reply names a
- * second holder even with a virtual MAC address.
+ * anonymous form. So only the holder may use that form. The holder needs it, because the reply
+ * identifies a second holder even if both use the virtual MAC address.
  *
  * Port security passes no link-local address but the `derived` one. That address works even if this
  * host does not have it, because the reply goes to the MAC address in the solicitation.

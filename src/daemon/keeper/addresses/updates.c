@@ -220,7 +220,7 @@ static int64_t read_sysctl(const struct copies *copies)
 static bool query_is_silent(struct keeper *keeper, const struct copy *copy)
 {
     const struct interface *place = &keeper->interfaces[copy->place];
-    const long all = read_sysctl(&keeper->copies);
+    const int64_t all = read_sysctl(&keeper->copies);
     struct kernel_link there;
     struct kernel_link here = {0};
     int result = rtnetlink_get_link(&keeper->netlink, copy->ifindex, &there);
@@ -375,7 +375,7 @@ static void note_vip_address(struct keeper *keeper, const struct lookup_entry *e
             return;
     }
     if (kernel_address_is_parked(found))
-        return; /* a former holder's, for its open connections; see conns/parking.h */
+        return; /* a former holder's, for its open connections; see conns/base/parking.h */
     if (found->ifindex != interface->ifindex &&
         copies_is_silent(keeper, found, entry->vip, interface)) {
         address->has_copy = true;

@@ -127,7 +127,7 @@ static void fill_batch(struct keeper *keeper, unsigned vip, unsigned end, struct
             neighbours_refresh_gateway(gateway, &keeper->netlink, address->family,
                                        interface->ifindex);
             if (gateway->exists && !gateway->known && address->family == AF_INET)
-                switch_port_charge(interface, 1); /* the kernel is about to ask for it */
+                switch_port_charge(interface, 1); /* the kernel is about to resolve the gateway */
             if (!gateway->known)
                 continue;
         }
@@ -191,7 +191,8 @@ void announce_start(struct vip *vip, uint16_t index)
     }
 }
 
-/* If another host has had the last word, the clients depend on this repeat. */
+/* If another host has used the address since the last announcement, the clients depend on this
+ * repeat, so none of its packets may be omitted. */
 void announce_repeat(struct vip *vip)
 {
     if (vip->is_contradicted)

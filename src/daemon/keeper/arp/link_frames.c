@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * link_frames: the messages that daemons exchange on a VIP's link, in the padding of ARP requests
- * [SPEC R74]. A link probe is answered only while the holder's engine runs, an echo by any keeper.
+ * [SPEC R74]. A link probe is answered only while the holder's engine runs. Any keeper answers an
+ * echo request.
  */
 #include "arp/link_frames.h"
 
@@ -25,11 +26,11 @@
 #define BUDGET_FRAMES 64U
 #define BUDGET_NS     (50 * NS_PER_MS)
 
-/* Delay of a test for which the port has no room. */
+/* A port test is postponed by this long if the ARP budget has no room for it. */
 #define TEST_RETRY_NS (100 * NS_PER_MS)
 
-/* Returns the id that a frame carries. An echo names the cluster, because it tests the link, on
- * which two nodes may have different VIPs. */
+/* Returns the id that a frame carries. An echo carries the cluster's id, because it tests the link,
+ * on which two nodes may have different VIPs. */
 static uint32_t subject_of(const struct keeper *keeper, unsigned vip, enum frame_link_kind kind)
 {
     const bool is_echo = kind == FRAME_LINK_ECHO_REQUEST || kind == FRAME_LINK_ECHO_REPLY;
@@ -129,8 +130,9 @@ static bool holds_any(const struct keeper *keeper)
 }
 
 /* A request shows that a peer could answer this node's test. An ordinary one also shows that the
- * peer suspects a filter, which this port may have too. Only a holder needs that hint, as it
- * verifies nothing; if all nodes took it, each would have to answer all others at once. */
+ * peer suspects a filter, which this port may have too. Only a holder needs that hint, because a
+ * standby would notice the filter when it verifies the VIP. If all nodes took the hint, each would
+ * have to answer all others at once. */
 static void reply_to_echo(struct keeper *keeper, unsigned vip, const struct frame_link *request)
 {
     struct port_security *test = &interfaces_of_vip(keeper, vip)->port.test;
@@ -183,7 +185,7 @@ static void report_link_frame(struct keeper *keeper, unsigned vip, const struct 
     engine_link_try_send(&keeper->engine, &message);
 }
 
-/* Tells a standby about one host on the link that it can probe. The holder has seen the VIP's
+/* Sends a standby one host on the link that it can probe. The holder has seen the VIP's
  * clients, while a recently started standby may know no hosts. */
 static void share_neighbour(struct keeper *keeper, unsigned vip, const uint8_t *to)
 {
@@ -226,7 +228,7 @@ void link_frames_handle(struct keeper *keeper, struct interface *interface,
     if (!has_budget(&keeper->link_budgets[vip]))
         return;
     neighbours_read(keeper, interface);
-    neighbours_forget(interface, link->mac); /* a peer may have an address that no record names */
+    neighbours_forget(interface, link->mac); /* a peer may have an address that is in no record */
     switch (link->kind) {
     case FRAME_LINK_PROBE:
     case FRAME_LINK_REPLY:

@@ -184,8 +184,9 @@ static bool may_report(struct conflict_report slots[static LISTEN_SLOTS], const 
     return true;
 }
 
-/* Does the frame name no host? A holder with a virtual MAC address sends its announcements, and its
- * replies to anonymous probes, from its own. One sent from the virtual address is keepalived's. */
+/* Does the frame contain only the virtual MAC address, which identifies no host? A holder sends its
+ * announcements, and its replies to anonymous probes, from the interface's own address. If such a
+ * frame comes from the virtual address, keepalived has sent it. */
 static bool is_virtual(const struct conf_vip *section, const struct frame_binding *binding)
 {
     return section->has_mac && memcmp(binding->mac, section->mac, FRAME_MAC_BYTES) == 0 &&
@@ -194,7 +195,7 @@ static bool is_virtual(const struct conf_vip *section, const struct frame_bindin
 }
 
 /* Returns the MAC address of the host that uses the VIP, or NULL to ignore the frame. A frame that
- * names no host counts only as the reply to a standby's probe. */
+ * identifies no host counts only as the reply to a standby's probe. */
 static const uint8_t *find_host(struct keeper *keeper, const struct lookup_entry *entry,
                                 const struct frame_binding *binding)
 {
@@ -334,7 +335,7 @@ void listen_reconfigure(struct keeper *keeper)
         if (interface->listen_fingerprint != hash_filters(keeper, interface))
             listen_close_interface(interface);
     }
-    switch_port_forget_addresses(keeper); /* one of them may have become a VIP */
+    switch_port_forget_addresses(keeper); /* an own address may have become a VIP */
     memset(keeper->listen.conflicts, 0, sizeof(keeper->listen.conflicts));
     memset(keeper->listen.reported_macs, 0xff,
            sizeof(keeper->listen.reported_macs)); /* forces a new report */

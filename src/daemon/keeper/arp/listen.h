@@ -34,7 +34,7 @@ void listen_close_interface(struct interface *interface);
 /* After a reload, closes the sockets whose filter is out of date and resets the rate limits. */
 void listen_reconfigure(struct keeper *keeper);
 void listen_watch(const struct keeper *keeper, struct loop *loop);
-/* Reads received frames, and tells the engine which other hosts use a VIP. */
+/* Reads received frames, and reports to the engine which other hosts use a VIP. */
 void listen_read(struct keeper *keeper, const struct loop *loop);
 /* Reports changes of the VIPs' interfaces to the engine; see IPC_MAC. */
 void listen_report_macs(struct keeper *keeper);

@@ -68,10 +68,12 @@ static void note_sample_reply(struct interface *interface, const struct frame_bi
 #define PROBE_BURST     7U
 #define PROBE_SLOWLY_NS (500 * NS_PER_MS)
 
-/* Retries are a sign of loss, so this many do not take the room of repeated announcements. */
+/* This many retries are not charged to the ARP budget. Retries are a sign of packet loss, which is
+ * when the repeated announcements need that budget. */
 #define FREE_RETRIES 2U
 
-/* How often a survey tries one more host, beside a silent gateway or named host. */
+/* While the gateway or the host that the engine asked for is silent, a survey tries one more host
+ * this often. */
 #define TRY_EVERY_NS NS_PER_S
 
 #define PROBE_AFTER_NS (30 * NS_PER_S)
@@ -179,7 +181,7 @@ static void read_frames(struct keeper *keeper, struct interface *interface, int 
             interface->neighbours.received_ns = interface->neighbours.read_ns;
             interface->neighbours.unanswered = 0;
             if (frame_parse_link(bytes, (size_t)length, &link))
-                continue; /* a node is no neighbour */
+                continue; /* nodes do not count as neighbours */
             neighbours_add(keeper, interface, &host);
             note_survey_reply(keeper, interface, &host);
             note_sample_reply(interface, &host);

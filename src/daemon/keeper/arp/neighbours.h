@@ -63,11 +63,11 @@ void neighbours_forget(struct interface *interface, const uint8_t *mac);
 void neighbours_check(struct keeper *keeper, struct interface *interface);
 /* True if there is a gateway or another host to probe. */
 bool neighbours_exist(struct keeper *keeper, struct interface *interface);
-/* Tells the engine whether anything was received, and probes some neighbours unless a frame has
- * arrived since `since_ns` [SPEC R75]. */
+/* Reports to the engine whether anything was received, and probes some neighbours unless a frame
+ * has arrived since `since_ns` [SPEC R75]. */
 void neighbours_probe(struct keeper *keeper, unsigned vip, uint64_t since_ns);
 
-/* Tells the engine who replied to the last survey, and probes some neighbours and `named`. */
+/* Reports to the engine who replied to the last survey, and probes some neighbours and `named`. */
 void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named);
 
 /* The state of proxy ARP detection for one MAC address. */
@@ -85,8 +85,8 @@ struct gateway {
     struct conf_address address;
     uint64_t looked_up_ns; /* 0: never */
     uint8_t mac[FRAME_MAC_BYTES];
-    struct neighbour_probe probe; /* what the keeper itself has seen */
-    uint64_t asked_ns;            /* by neighbours_resolve_gateway() */
+    struct neighbour_probe probe; /* has the MAC address that the keeper has seen */
+    uint64_t asked_ns;            /* when neighbours_resolve_gateway() last asked */
     struct gateway_proxy proxy;
 };
 

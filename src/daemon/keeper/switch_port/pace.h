@@ -4,11 +4,11 @@
 
 #include <stdint.h>
 
-/* One second, and the slot that is being filled. */
+/* The slots cover one second, plus the slot that is being filled. */
 #define PACE_SLOTS 21
 
 struct pace {
-    uint64_t slot; /* the newest, counted since time 0 */
+    uint64_t slot; /* number of the newest slot, counted from time 0 */
     uint32_t packets[PACE_SLOTS];
 };
 

@@ -19,8 +19,8 @@ bool port_security_attempt(struct port_security *test, uint64_t now_ns)
     return test->awaits_ordinary;
 }
 
-/* Mere loss may leave only the ordinary request answered. So an open port is first tested anew,
- * and a filtered one goes on trying the anonymous form. */
+/* Packet loss can leave only the ordinary request answered. So an open port is tested again before
+ * it counts as filtered, and a filtered port keeps trying the anonymous form. */
 void port_security_note_reply(struct port_security *test, bool was_ordinary, uint64_t now_ns)
 {
     if (!was_ordinary) {
@@ -49,7 +49,7 @@ void port_security_reassure(struct port_security *test)
     if (test->result != SENDER_PORT_OPEN)
         return;
     if (test->prompted_ns == test->next_ns)
-        test->prompted_ns = 0; /* that attempt is not made */
+        test->prompted_ns = 0; /* the prompted attempt is cancelled */
     test->misses = 0;
     test->awaits_ordinary = false;
     test->next_ns = CLOCK_NEVER_NS;

@@ -11,7 +11,7 @@
 struct port_security {
     enum sender_port result;
     unsigned misses;      /* attempts since the result changed, or the anonymous form passed */
-    bool awaits_ordinary; /* the last attempt had that form too, and has no reply yet */
+    bool awaits_ordinary; /* the last attempt's ordinary request is unanswered */
     uint64_t next_ns;     /* the next attempt, or CLOCK_NEVER_NS */
     uint64_t prompted_ns; /* the last attempt that port_security_prompt() asked for */
 };

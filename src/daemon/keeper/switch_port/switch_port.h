@@ -8,7 +8,8 @@
 struct interface;
 struct keeper;
 
-/* The room that packets of little urgency need, so that two announcements still fit after them. */
+/* Packets that can wait are sent only if the budget has room for this many, so that two
+ * announcements still fit after them. */
 #define SWITCH_PORT_ROUTINE_ROOM 6U
 
 struct switch_port {

@@ -80,7 +80,7 @@ enum frame_link_kind {
 
 struct frame_link {
     enum frame_link_kind kind;
-    uint8_t rank;                 /* of a probe; in an echo reply, 1 if the request had a sender */
+    uint8_t rank;                 /* a probe's rank; echo reply: 1 if the request was ordinary */
     uint8_t sender[4];            /* the node's own IPv4 address, or zero */
     uint32_t vip;                 /* name_id() of the VIP; in an echo, of the cluster */
     uint8_t mac[FRAME_MAC_BYTES]; /* the sender's MAC address */

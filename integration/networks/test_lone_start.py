@@ -46,8 +46,8 @@ def make_ipv6_proxy(site, host):
 
 def assert_left_alone(site, owner):
     node = site.cluster.start("n1")["n1"]
-    site.cluster.wait_until(lambda: owner.mac in " ".join((node.status() or {}).get("problems", [])),
-                            "status names the owner")
+    site.cluster.wait_until(lambda: owner.mac in node.tool("status").stdout,
+                            "status reports the owner")
     site.cluster.quiet(2.5, lambda: "n1" not in site.cluster.watch.intervals(site.address))
 
 
@@ -120,7 +120,8 @@ def test_a_proxy_delays_nothing_and_costs_few_packets(make_site, net, proxies, d
 @timing.sensitive()
 def test_two_proxies_are_no_conflict_for_several_addresses(make_site):
     site = make_site("router")
-    site.configure(vip={"web": {"address": [VIP, SECOND_VIP]}, "more": {"address": ["10.77.0.102"]}})
+    site.configure(vip={"web": {"address": [VIP, SECOND_VIP]},
+                        "more": {"address": ["10.77.0.102"]}})
     for host in [add_guest(site, number) for number in (31, 32)]:
         make_proxy(site, host)
     assert_taken_without_conflict(site)

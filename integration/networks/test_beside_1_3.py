@@ -25,7 +25,7 @@ def test_blocked_heartbeats_leave_one_holder(make_site, older, address):
 
 @both_ways
 @sites.both_modes
-@pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.two_holders("the kernel of a host without power", quorum="cut off")
 def test_a_dead_holder_is_replaced(make_site, older, mode):
     site = make_site("router", mode=mode)
     site.run_release_1_3(older)

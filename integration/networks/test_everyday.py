@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.long, sites.both_families, sites.both_modes,
               pytest.mark.parametrize("net", NETWORKS)]
 
 
-@pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.two_holders("the kernel of a host without power", quorum="cut off")
 def test_a_cluster_starts_healthy_and_fails_over(make_site, net, address, mode, keys):
     site = make_site(net, address, mode=mode, **keys).start()
     site.wait_ok()

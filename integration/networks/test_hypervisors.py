@@ -94,7 +94,7 @@ def test_a_standby_never_solicits_an_ipv6_vip_in_a_way_that_ovn_binds(make_site,
 @pytest.mark.parametrize("keys", [{}, {"mac": sites.MAC}], ids=["own", "mac"])
 @sites.both_families
 @sites.both_modes
-@pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.two_holders("the kernel of a host without power", quorum="cut off")
 @timing.sensitive()
 def test_arp_suppression_is_ok_and_delays_no_takeover(make_site, profile, address, mode, keys):
     """Without `mac`, the clients follow only when their entries expire (docs/NETWORK.md)."""

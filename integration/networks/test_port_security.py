@@ -110,7 +110,7 @@ def test_mode_quorum_never_has_two_holders(make_site, net, address, number, afte
 @pytest.mark.long
 @pytest.mark.parametrize("net", ["cache", "port-security", "port-security+cache", "ovn"])
 @sites.both_families
-@pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.two_holders("the kernel of a host without power", quorum="cut off")
 def test_mode_quorum_replaces_a_dead_host_long_before_its_kernel_lease_ends(make_site, net,
                                                                             address):
     site = make_site(net, address, mode="quorum", kernel_lease="10s").start()

@@ -61,6 +61,8 @@ struct proxy_suspect *proxy_add_suspect(struct proxy_suspects *suspects, const u
 
     if (suspect == NULL)
         suspect = find_oldest(suspects);
+    if (suspect->probed_ns != 0 && now_ns - suspect->probed_ns < PROXY_RETEST_NS)
+        return NULL;
     *suspect = (struct proxy_suspect){.probed_ns = now_ns};
     memcpy(suspect->mac, mac, FRAME_MAC_BYTES);
     return suspect;

@@ -28,9 +28,6 @@
 /* Interval for probing the sample addresses again, in case frames were lost. */
 #define REPEAT_NS (3 * NS_PER_S)
 
-/* The same for a host other than the gateway. It is less than the pause between claims. */
-#define RETEST_NS (900 * NS_PER_MS)
-
 struct network_search {
     unsigned ifindex;
     struct conf_address address;
@@ -212,14 +209,12 @@ static bool is_excluded_for_suspect(const void *arg, const struct conf_address *
 
 /* Probes the samples by unicast, which Linux answers without its usual delay for proxies. */
 static void probe_suspect(struct keeper *keeper, struct interface *interface,
-                          const struct frame_binding *reply)
+                          const struct frame_binding *reply, struct proxy_suspect *suspect)
 {
     const struct sampling sampling = {
         keeper, &interface->gateways[reply->address.family == AF_INET ? 0 : 1]};
     const struct local_route route = find_network(keeper, interface, &reply->address);
     const struct proxy_network network = {&route, is_excluded_for_suspect, &sampling};
-    struct proxy_suspect *suspect =
-        proxy_add_suspect(suspects_for(interface, reply), reply->mac, clock_now_ns());
     struct sender_vip_probe probe = {
         .occasion = SENDER_SAMPLE, .to = reply->mac, .follows_ordinary_reply = true};
 
@@ -241,12 +236,16 @@ enum proxy_arp_result proxy_arp_test(struct keeper *keeper, unsigned vip,
         return PROXY_ARP_UNPROVEN;
     if (is_proven_proxy(keeper, interface, reply))
         return PROXY_ARP_PROVEN;
-    struct proxy_suspect *suspect = proxy_find_suspect(suspects_for(interface, reply), reply->mac);
+    struct proxy_suspects *suspects = suspects_for(interface, reply);
+    struct proxy_suspect *suspect = proxy_add_suspect(suspects, reply->mac, clock_now_ns());
 
-    if (suspect == NULL || clock_now_ns() - suspect->probed_ns >= RETEST_NS) {
-        probe_suspect(keeper, interface, reply);
+    if (suspect != NULL) {
+        probe_suspect(keeper, interface, reply, suspect);
         return PROXY_ARP_BEGUN;
     }
+    suspect = proxy_find_suspect(suspects, reply->mac);
+    if (suspect == NULL)
+        return PROXY_ARP_UNPROVEN;
     if (conf_address_equal(&suspect->awaited, &reply->address))
         suspect->awaited = (struct conf_address){0};
     return suspect->awaited.family != 0 ? PROXY_ARP_PENDING : PROXY_ARP_UNPROVEN;

@@ -41,8 +41,10 @@ static void test_a_new_suspect_replaces_its_former_entry_or_the_oldest(void **st
     assert_null(proxy_find_suspect(&suspects, (const uint8_t[FRAME_MAC_BYTES]){0}));
     for (uint8_t host = 1; host <= PROXY_SUSPECTS_MAX; host++)
         (void)proxy_add_suspect(&suspects, reply(host, 0).mac, host);
-    (void)proxy_add_suspect(&suspects, reply(1, 0).mac, 8);
-    (void)proxy_add_suspect(&suspects, reply(9, 0).mac, 9);
+    assert_null(proxy_add_suspect(&suspects, reply(1, 0).mac, PROXY_RETEST_NS));
+    assert_null(proxy_add_suspect(&suspects, reply(9, 0).mac, PROXY_RETEST_NS));
+    assert_non_null(proxy_add_suspect(&suspects, reply(1, 0).mac, NS_PER_S));
+    assert_non_null(proxy_add_suspect(&suspects, reply(9, 0).mac, NS_PER_S));
     assert_null(proxy_find_suspect(&suspects, reply(2, 0).mac));
     assert_non_null(proxy_find_suspect(&suspects, reply(1, 0).mac));
     assert_non_null(proxy_find_suspect(&suspects, reply(3, 0).mac));

@@ -2,6 +2,7 @@
 /* proxy: recognizes proxy ARP by its replies for addresses that the host is unlikely to own. */
 #pragma once
 
+#include "common/span.h"
 #include "host/frame.h"
 #include "host/local.h"
 
@@ -10,6 +11,9 @@
 
 /* A host may own one sample by chance, so a suspect has to reply for this many. */
 #define PROXY_SUSPECT_SAMPLES 2U
+
+/* A suspect keeps its entry for at least this long, which is less than the pause between claims. */
+#define PROXY_RETEST_NS (900 * NS_PER_MS)
 
 /* The addresses to probe. */
 struct proxy_samples {
@@ -52,7 +56,8 @@ struct proxy_suspects {
 /* Returns the entry for that MAC address, or NULL. */
 struct proxy_suspect *proxy_find_suspect(struct proxy_suspects *suspects, const uint8_t *mac);
 
-/* Returns a cleared entry for that MAC address, which replaces its former one or the oldest. */
+/* Returns a cleared entry for that MAC address, which replaces its former one or the oldest.
+ * Returns NULL if that entry is too young, so that no flood of replies can cause one of probes. */
 struct proxy_suspect *proxy_add_suspect(struct proxy_suspects *suspects, const uint8_t *mac,
                                         uint64_t now_ns);
 

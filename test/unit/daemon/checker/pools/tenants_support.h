@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* A host with a pool and scripted replies from Docker, for checker_survey.c and checker_tenants.c.
+/* A host with a pool and scripted replies from Docker, for survey.c and tenants.c.
  */
 #ifndef TEST_TENANTS_SUPPORT_H
 #define TEST_TENANTS_SUPPORT_H

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "host/host.h"
 
+#include "host/default_route.h"
 #include "host/rtnetlink.h"
 
 #include <errno.h>
@@ -126,7 +127,7 @@ static void add_route(void *arg, struct nlmsghdr *message)
 
     if (!kernel_route_parse(message, &route))
         return;
-    rtnetlink_choose_default(
+    default_route_choose(
         route.network.family == AF_INET ? &reading->default_ipv4 : &reading->default_ipv6, &route);
     if (read_connected(&route, &found))
         host->routes = append(reading, host->routes, &host->route_count,

@@ -271,37 +271,6 @@ int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifin
     return result == -ENOENT ? 0 : result; /* ENOENT means that the table is empty */
 }
 
-void rtnetlink_choose_default(struct kernel_route *best, const struct kernel_route *route)
-{
-    if (route->network.prefix == 0 && (best->ifindex == 0 || route->metric < best->metric))
-        *best = *route;
-}
-
-struct gateway_search {
-    unsigned ifindex;
-    struct kernel_route best;
-};
-
-/* A multipath route matches the request by any next hop, but only its first is parsed. */
-static void visit_gateway(void *arg, struct nlmsghdr *message)
-{
-    struct gateway_search *search = arg;
-    struct kernel_route route;
-
-    if (kernel_route_parse(message, &route) && route.ifindex == search->ifindex &&
-        route.gateway.family != 0)
-        rtnetlink_choose_default(&search->best, &route);
-}
-
-struct conf_address rtnetlink_find_gateway(struct netlink *netlink, uint8_t family,
-                                           unsigned ifindex)
-{
-    struct gateway_search search = {.ifindex = ifindex};
-
-    (void)rtnetlink_dump_routes(netlink, family, ifindex, NETLINK_VISITOR(visit_gateway, &search));
-    return search.best.gateway;
-}
-
 /* Builds a request with the fields that identify a route. */
 static struct nl_msg *route_request(int type, int flags, const struct conf_route *route)
 {

@@ -52,13 +52,6 @@ int rtnetlink_dump_links(struct netlink *netlink, struct netlink_visitor visitor
 int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
                           struct netlink_visitor visitor);
 
-/* Replaces `best`, which starts zeroed, if `route` is a default route that the kernel prefers. */
-void rtnetlink_choose_default(struct kernel_route *best, const struct kernel_route *route);
-/* Returns the gateway of an interface's best default route that has one. Its family is 0 if there
- * is none. */
-struct conf_address rtnetlink_find_gateway(struct netlink *netlink, uint8_t family,
-                                           unsigned ifindex);
-
 /* Looks up one link; may be called during a dump. Returns -ENODEV if there is no such link. */
 int rtnetlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret);
 int rtnetlink_get_link_named(struct netlink *netlink, const char *name, struct kernel_link *ret);

@@ -7,6 +7,7 @@
 
 #include "conf/members.h"
 #include "log/log.h"
+#include "text/buffer.h"
 
 #include <net/if.h>
 #include <stdio.h>
@@ -98,11 +99,9 @@ static void log_several(const struct conf *conf, const struct addresses *local)
     char text[DESCRIPTION_BYTES];
 
     for (unsigned node = 0; node < conf->node_count; node++)
-        if (local_has_node(&conf->nodes[node], local->items, local->count) &&
-            strlen(names) + CONF_NAME_MAX + 3 < sizeof(names)) {
-            (void)strcat(names, names[0] != '\0' ? ", " : "");
-            (void)strcat(names, conf->nodes[node].name);
-        }
+        if (local_has_node(&conf->nodes[node], local->items, local->count))
+            (void)buffer_append_whole(names, sizeof(names), "%s%s", buffer_separator(names, ", "),
+                                      conf->nodes[node].name);
     log_error("this host has the addresses of several nodes: %s (%s); correct the addresses, or "
               "name this node with -n NODE or VIPGOSSIP_NODE",
               names, describe_addresses(conf, local, text));

@@ -285,7 +285,7 @@ def test_the_manual_installs_a_build_under_any_prefix(make_cluster, prefix):
     assert machine.run("is-enabled", "vipgossipd") == "enabled\n"
     for unit in ("vipgossip-serve", "vipgossip-follow", "vipgossip-scripts.socket"):
         assert machine.run("show", "-P", "LoadState", unit) == "loaded\n"
-    disable = pages.block("docs/INSTALL.md", "systemctl disable").splitlines()[0]
+    disable = pages.block("docs/INSTALL.md", "units=").partition("xargs")[0]
     done = machine.call("sh", "-ec", f"prefix={prefix}\n{disable}")
     assert done.returncode == 0, done.stdout
     cluster.wait_until(lambda: not cluster.holders(), "the VIP is released")

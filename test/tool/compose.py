@@ -131,7 +131,9 @@ class Hosts(unittest.TestCase):
         containers = [{"VIRTUAL_IPS": vip, "UNICAST_SRC_IP": f"10.1.0.{own}",
                        "UNICAST_PEERS": f"10.1.0.{3 - own}", "PRIORITY": 100 + own}
                       for vip in ("10.1.0.8", "10.1.0.9") for own in (1, 2)]
-        for order in itertools.permutations(containers):
+        without_peers = [{name: value for name, value in one.items() if name != "UNICAST_PEERS"}
+                         for one in containers]
+        for order in (*itertools.permutations(containers), *itertools.permutations(without_peers)):
             done = run(services(*order))
             nodes = sections(done, "node")
             self.assertEqual(sorted(nodes), ["10.1.0.1", "10.1.0.2"], done.stdout)

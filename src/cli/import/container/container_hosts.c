@@ -46,6 +46,28 @@ static bool lists_as_peer(const struct container_setup *a, const struct containe
     return false;
 }
 
+/* Returns true if a container with the source address of `a` shares a VIP with `b`. That container
+ * may come later in the file. */
+static bool has_sibling_that_shares(const struct placement *all, const struct container_setup *a,
+                                    const struct container_setup *b)
+{
+    for (unsigned i = 0; i < all->count; i++)
+        if (has_same_source(a, all->setups[i]) && shares_vip(all->setups[i], b))
+            return true;
+    return false;
+}
+
+static bool needs_other_host(const struct placement *all, const struct container_setup *a,
+                             const struct container_setup *b)
+{
+    if (shares_vip(a, b))
+        return true;
+    if (!all->has_shared_vip || has_same_source(a, b))
+        return false;
+    return lists_as_peer(a, b) || has_sibling_that_shares(all, a, b) ||
+           has_sibling_that_shares(all, b, a);
+}
+
 enum fit {
     FIT_NEVER,
     FIT_POSSIBLE,
@@ -64,7 +86,7 @@ static enum fit rate_host(const struct placement *all, unsigned index, unsigned 
 
         if (all->hosts[i] != host)
             continue;
-        if (shares_vip(own, other) || (all->has_shared_vip && lists_as_peer(own, other)))
+        if (needs_other_host(all, own, other))
             return FIT_NEVER;
         if (has_same_source(own, other))
             ret = FIT_CERTAIN;

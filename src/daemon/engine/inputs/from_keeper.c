@@ -102,7 +102,7 @@ void from_keeper_message(void *arg, const struct ipc_message *message)
     if (message->type == IPC_LOST && message->reason == IPC_LOST_DEADLINE)
         keeper_link_awake(&engine->links.keeper);
     if (!engine->running && message->type == IPC_STOP) {
-        /* no address was held, so the peers need not be told */
+        /* no address was held, so the peers need no notice */
         keeper_link_stopped(&engine->links.keeper);
         step_end(engine, 0);
         return;

@@ -98,13 +98,27 @@ note_headers() {
     echo "$changed" | grep '\.h$' | xargs -r git hash-object >>"$cache"
 }
 
-# run_cppcheck OPTION...: checks the files named on standard input.
+# Prints "LIBRARY FILE" for each file on standard input. A unit test belongs to the library that it
+# tests, and any other test to the core.
+with_library() {
+    sed -E -e 's,^(src|test/unit)/((cli|daemon|lib)/[^/]+)/.*,src/\2 &,' -e t -e 's,^,src/core ,'
+}
+
+# Checks the files named on standard input. Libraries have private headers of the same name, such
+# as state.h, so each file sees only those of its own.
 run_cppcheck() {
+    files=$(with_library)
     for include in src/core/include src/*/*/include; do
         set -- "$@" -I "$include"
     done
-    analyze cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --max-configs=4 \
-        --enable=warning,performance,portability --suppress=missingIncludeSystem "$@"
+    failed=0
+    for library in $(echo "$files" | cut -d ' ' -f 1 | sort -u); do
+        echo "$files" | sed -n "s,^$library ,,p" |
+            analyze cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --max-configs=4 \
+                --enable=warning,performance,portability --suppress=missingIncludeSystem \
+                -I "$library" "$@" || failed=1
+    done
+    return "$failed"
 }
 
 case $check in
@@ -115,9 +129,7 @@ format)
 cppcheck)
     need cppcheck 2.10
     find_changes
-    # The core and the engine both have a state.h.
-    checked_c | grep -v /daemon/engine/ | run_cppcheck -I src/core -I src/daemon/checker &&
-        checked_c | grep /daemon/engine/ | run_cppcheck -I src/daemon/engine && note_headers
+    checked_c | run_cppcheck && note_headers
     ;;
 clang-tidy)
     need clang-tidy 14

@@ -30,9 +30,9 @@ static uint32_t pseudo_header(const struct segment_ends *ends, uint8_t protocol,
 static uint8_t *put_header(const struct segment_ends *ends, uint8_t protocol, uint16_t length,
                            struct segment *ret)
 {
+    *ret = (struct segment){.family = ends->family, .length = ip_header_bytes(ends) + length};
     uint8_t *ip = ret->bytes;
 
-    *ret = (struct segment){.family = ends->family, .length = ip_header_bytes(ends) + length};
     if (ends->family == AF_INET6) {
         ip[0] = 0x60;
         bytes_put(ip + 4, 2, length);

@@ -6,14 +6,14 @@
 
 struct keeper;
 
-/* What the engine was last told. */
+/* What the keeper has last reported to the engine. */
 struct inspection {
     uint32_t unplugged;
     uint16_t lost_networks[VIPS_MAX];
 };
 
-/* Tells the engine of each heartbeat_interface, and each network of a VIP's further addresses, that
- * has been lost or has returned. */
+/* Reports to the engine each heartbeat_interface, and each network of a VIP's further addresses,
+ * that has been lost or has returned. */
 void inspect_host(struct keeper *keeper);
 /* True if the VIP's address needs the host's route to its network. With `interface` and an IPv4
  * prefix it brings its own (routes.c). */

@@ -168,6 +168,15 @@ def test_what_would_be_misread_is_refused_before_the_first_node(controller, vari
     assert why in " ".join(done.stdout.split()), done.stdout
 
 
+def test_the_source_may_be_below_the_home_directory(controller):
+    (controller.directory / "clone").mkdir()
+    (controller.directory / "clone/CMakeLists.txt").touch()
+    done = controller.run_tasks("check", {
+        "vipgossip_install": "host", "vipgossip_source": "~/clone",
+        "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}]})
+    assert done.returncode == 0, done.stdout
+
+
 SERVICE_DOWN = {"holder_unhealthy": "critical", "check_failed": "critical"}
 
 

@@ -78,7 +78,7 @@
 
 - name: Check that the source code is available
   ansible.builtin.assert:
-    that: (vipgossip_source ~ '/CMakeLists.txt') is file
+    that: (vipgossip_source | expanduser ~ '/CMakeLists.txt') is file
     fail_msg: >-
       vipgossip_install is {{ vipgossip_install }}, but {{ vipgossip_source }} has no source code.
       Set vipgossip_source to a clone of vipgossip on the controller.

@@ -338,5 +338,6 @@ def test_example_deploys_the_package_of_this_tree(fleet):
     good(fleet.play("deploy", "-e", json.dumps({
         "ansible_user": "root", "ansible_ssh_private_key_file": str(fleet.directory / "id"),
         "ansible_python_interpreter": "/usr/bin/python3",  # this machine may have another one
-        "vipgossip_source": str(fleet.directory), "vipgossip_wait": 10}), inventory="inventory"))
+        "vipgossip_source": str(fleet.directory), "vipgossip_wait": 10}),
+        inventory="inventory/hosts.yml"))
     assert fleet.watch.holders("192.168.4.100") == {"n1"}

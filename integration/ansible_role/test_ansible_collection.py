@@ -71,7 +71,7 @@ def test_the_collection_has_every_playbook_and_finds_its_role(controller, instal
     (controller.directory / "own.yml").write_text(
         json.dumps([{"import_playbook": name} for name in names]))
     for playbooks in (names, ["own.yml"]):
-        tasks = good(controller.run("ansible-playbook", "-i", "inventory", "--list-tasks",
+        tasks = good(controller.run("ansible-playbook", "-i", "inventory/hosts.yml", "--list-tasks",
                                     *playbooks))
         # deploy, and the three playbooks that import it.
         assert tasks.count("vipgossip.vipgossip.vipgossip : Open the firewall") == 4, tasks
@@ -88,6 +88,17 @@ def test_the_example_inventory_sets_what_the_readme_shows(controller):
     assert example == shown
     # Any other file could outrank what the reader writes into this one.
     assert [path.name for path in (controller.directory / "example").iterdir()] == ["hosts.yml"]
+
+
+@pytest.mark.parametrize("controller", ["2.14"], indirect=True)
+def test_no_command_of_the_readme_reads_the_key_as_an_inventory(controller):
+    write_inventory(controller)
+    (controller.directory / "inventory/vipgossip-web.key").write_text(f"{'k' * 43}=\n")
+    sources = set(re.findall(r"ansible\S* -i (\S+)", (ansible.ROLE / "README.md").read_text()))
+    assert sources
+    for source in sources:
+        listed = good(controller.run("ansible-inventory", "-i", source, "--graph"))
+        assert "node-1" in listed and "kkk" not in listed
 
 
 def follow_step_3(controller, site):

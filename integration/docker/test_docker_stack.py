@@ -89,8 +89,8 @@ def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
     name = line.split("--name ")[1].split()[0]
     try:
         for host, priority in zip(pair, (200, 100)):
-            host.sh(f"key={key}; mkdir -p /etc/vipgossip; "
-                    "(umask 77; echo $key >/etc/vipgossip/cluster.key); "
+            host.sh(f"export VIPGOSSIP_KEY={key}; mkdir -p /etc/vipgossip; "
+                    "(umask 77; echo $VIPGOSSIP_KEY >/etc/vipgossip/cluster.key); "
                     + line.replace("PRIORITY=200", f"PRIORITY={priority}"))
         settle(pair, name)
         if "PRIORITY" in line:
@@ -111,7 +111,7 @@ def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
 def test_a_line_without_a_key_offers_the_same_one_at_each_restart(swarm):
     host = swarm.all[3]
     [line] = [one for one in pages.daemon_lines("docs/DOCKER.md") if "KEEPALIVED_" in one]
-    container = host.sh(line.replace('-e VIPGOSSIP_KEY="$key"', ""))
+    container = host.sh(line.replace("-e VIPGOSSIP_KEY ", ""))
 
     def offers():
         found = host.sh(f"docker logs {container} 2>&1 | grep -o 'VIPGOSSIP_KEY=.*=' || :").split()

@@ -136,9 +136,11 @@ static void advise_key_copy(const struct view *view, struct mismatch mismatch, c
                       is_ipv6 ? "[" : "", host, is_ipv6 ? "]" : "", path, path);
 
     ret->remedy = advice_format(
-        "if %s has a new key on purpose, give it to the other nodes and reload them; otherwise %s",
+        "if %s has a new key on purpose, give it to the other nodes and reload them; otherwise %s"
+        " (if root cannot log in to %s, paste its key into that file in place of the scp)",
         mismatch.wrong,
-        advice_run(view->facts, RUN_TOOL("reload", .after = copy.text), mismatch.wrong).text);
+        advice_run(view->facts, RUN_TOOL("reload", .after = copy.text), mismatch.wrong).text,
+        mismatch.right);
 }
 
 static void advise_mismatch(const struct view *view, struct mismatch mismatch,

@@ -92,7 +92,7 @@ static void test_a_node_with_another_key_than_all_others_says_so_of_itself(void 
         "key_ms':90},{'name':'c','state':'unknown','addresses':['10.0.0.3'],'wrong_key_ms':10}]}",
         STATUS_CRITICAL,
         "otherwise run 'cp -p --backup=numbered /k /k.old && scp "
-        "10.0.0.2:/k /k && vipgossip reload' on a");
+        "10.0.0.2:/k /k && vipgossip reload' on a (if root cannot log in to b, paste its key");
 }
 
 static void test_silence_of_all_others_points_at_this_host(void **state)

@@ -112,7 +112,8 @@ class Site:
     def add_third(self, place):
         self.boot("node-3", place)
         self.list_third(self.hosts["node-3"].host.v4)
-        self.first.sh(pages.block(PAGE, "scp -p"))
+        text = self.first.sh(pages.block(PAGE, "tar -C"))
+        self.hosts["node-3"].sh(f"{{ {pages.block(PAGE, 'base64 -d')}}} <<END\n{text}END\n")
         self.settle()
 
     def settle(self, names=None):
@@ -157,7 +158,7 @@ def test_a_node_is_added_replaced_and_removed_and_the_key_is_rotated(make_site, 
     assert site.first.sh("stat -c %a:%U:%G /etc/vipgossip/cluster.key") == "640:root:vipgossip\n"
     site.settle()
 
-    site.first.sh(pages.block(PAGE, "ssh root@node-3"))
+    site.hosts["node-3"].sh(pages.block(PAGE, "vipgossip drain --wait 10m"))
     if is_open:
         site.first.sh(pages.block(PAGE, "vipgossip forget"))
     site.list_third(None)

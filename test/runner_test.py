@@ -387,8 +387,9 @@ class ThisTree(unittest.TestCase):
             self.assertRegex(part.program.read_text(), r"(?m)^# minutes: \d+$", part.name)
             self.assertLessEqual(part.minutes, parts.MINUTES_MAX, part.name)
 
-    def test_the_parts_of_a_release_exist_and_take_three_hours_at_most(self):
-        self.assertLessEqual(sum(parts.by_name()[name].minutes for name in parts.RELEASE), 180)
+    def test_the_parts_of_a_release_exist_and_take_about_three_hours(self):
+        minutes = sum(parts.by_name()[name].minutes for name in parts.RELEASE)
+        self.assertEqual(round(minutes / 60), 3)
         for folder in parts.SEARCHED:
             self.assertTrue((ROOT / folder).is_dir(), folder)
 

@@ -88,8 +88,10 @@ def test_takeover_is_announced_five_times_by_arp_request_and_reply_also_to_the_g
     groups = frames.rounds(announcements(tap.stop(), n1))
     assert_series(groups, groups[0][0].at_ms)
     assert len(groups) == len(SERIES_MS)
+    # The five probes of a lone start leave one packet for the second quick repeat [SPEC R162].
+    assert ["".join(frame.arp[0] for frame in group) for group in groups] \
+        == ["12", "12", "1", "12", "12"]
     for group in groups:
-        assert sorted(frame.arp[0] for frame in group) == ["1", "2"]
         for frame in group:
             assert frame.target == frames.BROADCAST
             operation, sender_mac, sender, target_mac, target = frame.arp

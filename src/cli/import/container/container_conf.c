@@ -53,6 +53,11 @@ static void add_election(struct writer *writer)
     const struct image_variable *all = writer->variables;
     const char *priority = arena_format(writer->arena, "%u", image_default_priority(all));
 
+    if (image_differing_priority(all) != 0)
+        note_add(writer->all->notes, REVIEW_AT(writer->all->place),
+                 "The priority is %s, as in the vipgossip image, but it was %u. If another node "
+                 "sets KEEPALIVED_PRIORITY, compare the two.",
+                 priority, image_differing_priority(all));
     add_line(writer, "state", "BACKUP");
     add_line(writer, "priority", image_text(all, IMAGE_PRIORITY, priority));
     if (!image_checks_service(all))

@@ -17,10 +17,11 @@
  * the address by starting first, which has no counterpart here, so the state breaks the tie.
  *
  * Up to release 1.4, every node had 150. Each MASTER is above that and each BACKUP below, so the
- * MASTER also wins while only one of the two is upgraded.
+ * MASTER also wins while only one of the two is upgraded. A node without a state keeps that
+ * released default, although shawly's image has 100; only arcts' image takes it for a MASTER.
  */
 static const uint8_t osixia[IMAGE_STATES] = {150, [IMAGE_MASTER] = 151, [IMAGE_BACKUP] = 149};
-static const uint8_t shawly[IMAGE_STATES] = {100, [IMAGE_MASTER] = 151, [IMAGE_BACKUP] = 100};
+static const uint8_t shawly[IMAGE_STATES] = {150, [IMAGE_MASTER] = 151, [IMAGE_BACKUP] = 100};
 static const uint8_t arcts[IMAGE_STATES] = {200, [IMAGE_MASTER] = 200, [IMAGE_BACKUP] = 100};
 
 static const char no_program[] = "this image does not run keepalived";
@@ -32,7 +33,7 @@ const struct image_row image_rows[] = {
     {"UNICAST_PEER_#", .role = IMAGE_PEERS},
     {"UNICAST_SRC_IP", .role = IMAGE_SOURCE},
     {"VIRTUAL_IPS", IMAGE_ADDRESSES, .priorities = osixia},
-    {"VIRTUAL_IP", IMAGE_ADDRESSES, .priorities = shawly},
+    {"VIRTUAL_IP", IMAGE_ADDRESSES, .priorities = shawly, .differing_default = 100},
     {"VIRTUAL_IPADDRESS_#", IMAGE_ADDRESSES, .priorities = arcts},
     {"VIRTUAL_IPADDRESS_EXCLUDED_#", .role = IMAGE_ADDRESSES},
     /* The mask is ignored: a prefix must match on all nodes, and earlier releases do not read this
@@ -156,7 +157,8 @@ enum image_state image_state(const struct image_variable *all)
     return strcasecmp(text, "BACKUP") == 0 ? IMAGE_BACKUP : IMAGE_NO_STATE;
 }
 
-uint8_t image_default_priority(const struct image_variable *all)
+/* Returns the row that identifies the image, or NULL. */
+static const struct image_row *find_image(const struct image_variable *all)
 {
     const struct image_row *first = NULL;
 
@@ -164,7 +166,23 @@ uint8_t image_default_priority(const struct image_variable *all)
     EACH_VARIABLE (one, all, IMAGE_ADDRESSES)
         if (one->row->priorities != NULL && (first == NULL || one->row < first))
             first = one->row;
-    return (first != NULL ? first->priorities : osixia)[image_state(all)];
+    return first;
+}
+
+uint8_t image_default_priority(const struct image_variable *all)
+{
+    const struct image_row *image = find_image(all);
+
+    return (image != NULL ? image->priorities : osixia)[image_state(all)];
+}
+
+uint8_t image_differing_priority(const struct image_variable *all)
+{
+    const struct image_row *image = find_image(all);
+    const bool is_set =
+        image_get(all, IMAGE_PRIORITY) != NULL || image_state(all) != IMAGE_NO_STATE;
+
+    return image == NULL || is_set ? 0 : image->differing_default;
 }
 
 unsigned image_router_id(const struct image_variable *all)

@@ -275,7 +275,7 @@ static void test_the_examples_of_visibilityspots(void **state)
 
 #define SHAWLY            "VIRTUAL_IP=198.51.100.9", "VIRTUAL_MASK=24", "VRID=40"
 #define TIMING            " every 1s within 1s rise 2 fall 3 weight 0"
-#define PORT_AT(endpoint) "priority 100; vip 198.51.100.9 after 0s; check port " endpoint TIMING
+#define PORT_AT(endpoint) "priority 150; vip 198.51.100.9 after 0s; check port " endpoint TIMING
 
 static void test_the_examples_of_shawly(void **state)
 {
@@ -284,13 +284,13 @@ static void test_the_examples_of_shawly(void **state)
         {{SHAWLY, "CHECK_IP=any", "CHECK_PORT=81", "INTERFACE=ens3", "AUTH_TYPE=PASS",
           "AUTH_PASS=wh1sper"},
          .meaning =
-             "priority 100; vip 198.51.100.9 on ens3 after 0s; check port 127.0.0.1:81" TIMING},
+             "priority 150; vip 198.51.100.9 on ens3 after 0s; check port 127.0.0.1:81" TIMING},
         {{SHAWLY, "INTERFACE=auto", "STATE=MASTER", "CHECK_IP=any", "CHECK_PORT=", "CHECK_SCRIPT="},
          "priority 151; vip 198.51.100.9 after 15s",
          "KEEPALIVED_CHECK_IP is not"},
         {{SHAWLY, "CHECK_SCRIPT=test ! -e '/a b' && grep -q \"x\\{2\\}#\" /c; exit 0",
           "CHECK_INTERVAL=4", "CHECK_FALL=2", "CHECK_WEIGHT=30"},
-         .meaning = "priority 100; vip 198.51.100.9 after 0s; check script /bin/sh -c test ! -e "
+         .meaning = "priority 150; vip 198.51.100.9 after 0s; check script /bin/sh -c test ! -e "
                     "'/a b' && grep -q \"x\\{2\\}#\" /c; exit 0 every 4s within 4s rise 2 fall 2 "
                     "weight -30"},
     };
@@ -311,11 +311,11 @@ static void test_check_ip_never_selects_another_host_on_the_network(void **state
          PORT_AT("203.0.113.2:53"),
          "if that is another node, remove the variable"},
         {{SHAWLY, "CHECK_PORT=53", "CHECK_IP=203.0.113.2", "UNICAST_PEERS=203.0.113.2"},
-         "priority 100; peers 203.0.113.2; vip 198.51.100.9 after 0s; check port "
+         "priority 150; peers 203.0.113.2; vip 198.51.100.9 after 0s; check port "
          "127.0.0.1:53" TIMING,
          "on purpose"},
         {{"VIRTUAL_IP=2001:db8::9", "CHECK_PORT=53", "CHECK_IP=2001:db8::2"},
-         "priority 100; vip 2001:db8::9 after 0s; check port [::1]:53" TIMING,
+         "priority 150; vip 2001:db8::9 after 0s; check port [::1]:53" TIMING,
          "[2001:db8::2]:53"},
     };
 

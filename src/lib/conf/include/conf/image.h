@@ -53,6 +53,7 @@ struct image_row {
     enum image_role role;
     const char *why;           /* why the daemon does not need the variable, or NULL */
     const uint8_t *priorities; /* if the name identifies an image: its default for each state */
+    uint8_t differing_default; /* the image's own default without a state, if that differs */
 };
 
 /* Ends with a row that has no name. */
@@ -94,6 +95,8 @@ bool image_is_idle(const struct image_variable *all, const struct image_variable
 enum image_state image_state(const struct image_variable *all);
 /* Returns the priority of a node without KEEPALIVED_PRIORITY. */
 uint8_t image_default_priority(const struct image_variable *all);
+/* Returns the priority that the image would give this node if that differs, and otherwise 0. */
+uint8_t image_differing_priority(const struct image_variable *all);
 /* Returns the virtual router id, or 0. */
 unsigned image_router_id(const struct image_variable *all);
 /* Returns the variable that names the interface, or NULL if the route to the VIP decides. */

@@ -86,8 +86,9 @@ def test_the_example_inventory_sets_what_the_readme_shows(controller):
     example, shown = (good(controller.run("ansible-inventory", "-i", name, "--list"))
                       for name in ("example", "shown.yml"))
     assert example == shown
-    # Any other file could outrank what the reader writes into this one.
-    assert [path.name for path in (controller.directory / "example").iterdir()] == ["hosts.yml"]
+    # A variable in any other file would outrank what the reader writes into hosts.yml.
+    for path in (controller.directory / "example").glob("*/*"):
+        assert all(line.startswith(("#", "---")) for line in path.read_text().splitlines())
 
 
 @pytest.mark.parametrize("controller", ["2.14"], indirect=True)

@@ -218,6 +218,12 @@ class Release(Tree):
                          (1, self.PASSED | {"pools": "failed", "egress": "failed"}))
         self.assertEqual(self.run_script("--long", "egress").returncode, 1)
 
+    def test_a_part_outside_the_release_may_skip_after_one_inside_it(self):
+        self.part("other", JUNIT % "<testcase name='a'/><testcase name='b'><skipped/></testcase>")
+        self.run_script("--release")
+        self.run_script("--long", "other")
+        self.assertEqual(self.table("--all")[1]["other"], "passed")
+
     def test_a_red_test_that_passes_alone_is_named_as_flaky(self):
         self.red_test()
         for _ in range(2):

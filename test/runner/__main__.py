@@ -17,8 +17,8 @@ def run_and_store(part: parts.Part, minutes: int) -> results.Result:
     """A whole run replaces the part's result in a release's run too, as after a fix. That run
     accepts only the listed skips, so this one then does the same."""
     is_whole = minutes >= parts.MINUTES_DEFAULT and os.environ.keys().isdisjoint(SIZE_VARIABLES)
-    results.read()  # a damaged file would lose the result
-    if is_whole and part.name in results.of_release():
+    in_release = results.of_release()  # exits now if the file is damaged, not after the run
+    if is_whole and part.name in in_release:
         return release.run_part(part, minutes)
     result = run.run(part, minutes)
     if is_whole:

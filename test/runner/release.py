@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 """scripts/test --release: runs each part that a release needs until it has passed once."""
+import contextlib
 import dataclasses
 import os
+from typing import Iterator
 
 from runner import parts, results, run, search, table, tree
 
@@ -18,11 +20,22 @@ def standing() -> dict[str, results.Result]:
     return found
 
 
+@contextlib.contextmanager
+def strict_tally() -> Iterator[None]:
+    """Accepts only the listed skips for one part. Under --all, other parts may follow it."""
+    before = os.environ.get("VG_STRICT", "")
+    os.environ["VG_STRICT"] = "yes"
+    try:
+        yield
+    finally:
+        os.environ["VG_STRICT"] = before
+
+
 def run_part(part: parts.Part, minutes: int) -> results.Result:
     """Runs and stores a part. What has failed on the same commit and passes now was flaky."""
     before = results.of_release().get(part.name)
-    os.environ["VG_STRICT"] = "yes"  # for the tally
-    result = run.run(part, minutes, repeats_red_tests=True)
+    with strict_tally():
+        result = run.run(part, minutes, repeats_red_tests=True)
     earlier = before.failed + before.flaky if before and before.commit == result.commit else []
     flaky = [test for test in dict.fromkeys(earlier + result.flaky) if test not in result.failed]
     result = dataclasses.replace(result, flaky=flaky, after=tree.previous_release())

@@ -219,7 +219,8 @@ struct judge_pair {
     uint64_t cut_ns;
     uint64_t unnamed_ns;
     uint64_t bad_path_ns;
-    uint64_t met_ns; /* the last fault that found the two well acquainted; 0: none */
+    uint64_t met_ns;       /* the last fault that found the two well acquainted; 0: none */
+    uint64_t cut_began_ns; /* of the last cut */
 };
 
 struct judge {

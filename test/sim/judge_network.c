@@ -308,6 +308,9 @@ static void follow_obstacles(struct judge *judge, uint8_t a, uint8_t b)
     bool joined = cluster_is_joined(cluster, a, b) && cluster_is_joined(cluster, b, a);
     bool named = cluster_names_node(cluster, a, b) && cluster_names_node(cluster, b, a);
     pair->met_ns = judge_are_acquainted(judge, a, b) ? now_of(judge) : pair->met_ns;
+    if (live && !joined && pair->cut_ns != NEVER) {
+        pair->cut_began_ns = now_of(judge);
+    }
     judge_follow_obstacle(judge, &pair->cut_ns, live && !joined);
     judge_follow_obstacle(judge, &pair->unnamed_ns, live && !named);
     judge_follow_obstacle(judge, &pair->bad_path_ns, is_bad(judge, a, b) || is_bad(judge, b, a));

@@ -122,6 +122,23 @@ static uint64_t unprobed_until_ns(const struct judge *judge, uint8_t holder, uin
     return ret;
 }
 
+/* Has a running holder lost its majority, after a cut had already hidden it from some node? The cut
+ * that took the majority does not count, because no probe was lost before that one. */
+static bool was_hidden_before(const struct judge *judge, uint8_t holder, uint8_t vip)
+{
+    if (!is_up(judge, holder) || !judge->nodes[holder].unheard) {
+        return false;
+    }
+    EACH_BIT (node, judge_live_nodes(judge) & ~BIT(holder)) {
+        const struct judge_pair *pair = judge_pair(judge, node, holder);
+        if (pair->cut_ns == NEVER && pair->cut_began_ns + judge_convergence_ns(judge) <
+                                         judge->vips[vip].removed_ns[holder]) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The VIP is vacant, and the voters' last probes of its silent holder were lost [SPEC R49]. */
 uint64_t judge_unproven_ns(const struct judge *judge, uint8_t vip)
 {
@@ -136,6 +153,9 @@ uint64_t judge_unproven_ns(const struct judge *judge, uint8_t vip)
             unprobed_until_ns(judge, node, vip) >
                 down_ns - shortest(down_ns, judge_verify_ns(judge))) {
             ret = down_ns;
+        }
+        if (was_hidden_before(judge, node, vip)) {
+            ret = longest(ret, judge->vips[vip].removed_ns[node]);
         }
     }
     return ret;

@@ -219,6 +219,26 @@ static void a_suspension_is_no_excuse_once_it_has_ended(void **state)
     assert_int_equal(judge.broken, RULE_TWO);
 }
 
+static void only_an_earlier_cut_excuses_the_wait_for_an_isolated_holder(void **state)
+{
+    for (unsigned is_earlier = 0; is_earlier <= 1; is_earlier++) {
+        begin(VIP_QUORUM);
+        hides = false;
+        cut(A, B, is_earlier);
+        run(30000);
+        isolate(A);
+        for (unsigned ms = 0; ms < 1000 && judge.vips[0].holders != 0; ms++) {
+            run(1);
+        }
+        assert_int_equal(judge.vips[0].holders, 0);
+        assert_int_equal(judge_unproven_ns(&judge, 0) != 0, is_earlier);
+        run(10000);
+        assert_int_equal(judge.vips[0].holders, BIT(B));
+        assert_int_equal(judge.broken, RULE_NONE);
+        end(state);
+    }
+}
+
 static void a_partition_counts_only_between_the_holders(void **state)
 {
     (void)state;
@@ -310,6 +330,7 @@ int main(void)
         cmocka_unit_test_teardown(so_it_does_in_mode_quorum, end),
         cmocka_unit_test_teardown(a_killed_sole_holder_keeps_its_address_for_30_s, end),
         cmocka_unit_test_teardown(a_suspension_is_no_excuse_once_it_has_ended, end),
+        cmocka_unit_test(only_an_earlier_cut_excuses_the_wait_for_an_isolated_holder),
         cmocka_unit_test_teardown(a_partition_counts_only_between_the_holders, end),
         cmocka_unit_test_teardown(a_configuration_counts_only_between_the_holders, end),
         cmocka_unit_test_teardown(a_duplicate_that_never_voted_is_no_excuse, end),

@@ -117,6 +117,12 @@ def test_no_command_blames_the_node_or_advises_opening_the_key(machine):
     assert machine.facts()["status"] == "ok"
 
 
+def test_doctor_ends_with_ok_only_if_it_could_ask_the_daemon(machine):
+    endings = {user: run_as(machine, user, "vipgossip doctor").stdout.splitlines()[-1].split(":")[0]
+               for user in USERS}
+    assert endings == {"outsider": "incomplete", "member": "ok"}
+
+
 def test_doctor_is_not_ok_if_it_finds_neither_configuration_nor_daemon(machine):
     (machine.root / "etc/vipgossip/vipgossip.conf").chmod(0o640)
     machine.run("stop", "vipgossipd")

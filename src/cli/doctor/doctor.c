@@ -409,7 +409,10 @@ static void print_text(const struct doctor *doctor, const struct doctor_line *li
         advice_print_footnote(doctor->status, out);
         (void)fputc('\n', out);
     }
-    colour_print(out, coloured, results[worst].colour, results[worst].word);
+    if (worst == DOCTOR_OK && doctor_is_locked_out(doctor))
+        (void)fputs("incomplete", out); /* the daemon may have any problem */
+    else
+        colour_print(out, coloured, results[worst].colour, results[worst].word);
     (void)fprintf(out, ": %u fail, %u warn, %u ok, %u skipped%s\n", counts[DOCTOR_FAIL],
                   counts[DOCTOR_WARN], counts[DOCTOR_OK], counts[DOCTOR_SKIP],
                   verbose ? "" : " (--verbose lists all)");

@@ -246,6 +246,17 @@ class Release(Tree):
         self.part("docker")
         self.assertIn("FLAKY in docker: a: red\n", self.run_script("--release").stdout)
 
+    def test_a_failure_of_safety_stands_until_the_next_commit(self):
+        self.red_test(message="lab.safety.SafetyError: two hosts had the VIP")
+        self.run_script("--release")
+        self.part("docker")
+        for _ in range(2):
+            done = self.run_script("--release")
+            self.assertEqual(done.returncode, 1)
+            self.assertIn("FAILED in docker: a: red\n", done.stdout)
+        self.git("commit", "--allow-empty", "-m", "fix")
+        self.assertEqual(self.run_script("--release").returncode, 0)
+
     def test_a_change_of_the_core_or_the_wire_format_adds_the_whole_search(self):
         for folder in parts.SEARCHED:
             self.script(f"{folder}/new.c", "")

@@ -31,14 +31,24 @@ def strict_tally() -> Iterator[None]:
         os.environ["VG_STRICT"] = before
 
 
+def combine(before: results.Result, now: results.Result) -> results.Result:
+    """Combines two runs of one commit. A test that has failed and passes now was flaky, but a
+    failure of safety stands until a commit fixes it."""
+    failed = list(dict.fromkeys(now.failed + before.unsafe))
+    flaky = dict.fromkeys(before.failed + before.flaky + now.flaky)
+    return dataclasses.replace(now, outcome="failed" if failed else now.outcome, failed=failed,
+                               flaky=[test for test in flaky if test not in failed],
+                               unsafe=sorted({*before.unsafe, *now.unsafe}))
+
+
 def run_part(part: parts.Part, minutes: int) -> results.Result:
-    """Runs and stores a part. What has failed on the same commit and passes now was flaky."""
+    """Runs and stores a part."""
     before = results.of_release().get(part.name)
     with strict_tally():
         result = run.run(part, minutes, repeats_red_tests=True)
-    earlier = before.failed + before.flaky if before and before.commit == result.commit else []
-    flaky = [test for test in dict.fromkeys(earlier + result.flaky) if test not in result.failed]
-    result = dataclasses.replace(result, flaky=flaky, after=tree.previous_release())
+    if before and before.commit == result.commit:
+        result = combine(before, result)
+    result = dataclasses.replace(result, after=tree.previous_release())
     results.store(part.name, result)
     return result
 

@@ -21,6 +21,7 @@ class Result:
     failed: list[str]
     flaky: list[str]  # the tests that failed, and then passed alone
     after: str = ""  # the previous release, if the result counts for the coming one
+    unsafe: list[str] = dataclasses.field(default_factory=list)  # failures of safety, of `failed`
 
 
 def read() -> dict[str, Result]:

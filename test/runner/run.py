@@ -114,4 +114,5 @@ def run(part: parts.Part, minutes: int, repeats_red_tests: bool = False) -> resu
     counts = tally.report(tests)
     outcome = next(one for one in ("failed", "passed", "skipped") if counts[one])
     return results.Result(outcome, commit, time.time(), round(time.monotonic() - began),
-                          tally.summary(counts), names(tests, "failed"), flaky)
+                          tally.summary(counts), names(tests, "failed"), flaky,
+                          unsafe=sorted(first.unsafe.intersection(names(tests, "failed"))))

@@ -118,6 +118,21 @@ def test_the_end_of_an_idle_connection_arrives_if_invalid_packets_pass(make_gues
     assert moves.waiting(idle, 3) == [b"" if allow_invalid else "nothing"] * len(idle)
 
 
+@sites.both_families
+@pytest.mark.parametrize("allow_invalid", [False, True])
+def test_a_plain_move_resets_clients_if_invalid_packets_pass(make_guests, address, allow_invalid):
+    """The hypervisor forgets the connection when the new holder's reset crosses its first bridge,
+    and finds the reset invalid on the second."""
+    site = make_guests(proxmox.Firewall(allow_invalid=allow_invalid), address)
+    talks = connect(site)
+    site.cluster["n1"].stop_cleanly()
+    site.wait_served("n2")
+    moves.outlast_window()
+    for talk in talks:
+        talk.socket.sendall(b"?\n")
+    assert moves.waiting(talks, 3) == [moves.RESET if allow_invalid else "nothing"] * len(talks)
+
+
 def heartbeats_only_from_the_link():
     return [f"ip saddr {network.V4.format(0)}/16 {proxmox.HEARTBEATS}",
             f"ip6 saddr {network.V6.format(0)}/64 {proxmox.HEARTBEATS}"]

@@ -7,11 +7,12 @@ from typing import Any
 from lab.profiles import router
 from versus.combinations import Situation
 from versus.model import PREVIOUS, VIP, Clients, Step
-from versus.situations import PORT_BLOCKS, QUORUM, RECOVERY, SWITCHOVER
+from versus.situations import (
+    KEEPS, PORT_BLOCKS, QUORUM, RECOVERY, STATEFUL_INPUT, STATEFUL_OUTPUT, SWITCHOVER)
 from versus.steps import (
-    carrier, change_mac, downgrade, drain, end_container, forwarding, idle, ip,
-    kill, knows_router, limit_arp, power_off, start, start_container, stop, switch_drops,
-    switch_forgets, sysctl, undrain, upgrade, wait)
+    carrier, change_mac, downgrade, drain, end_container, forget_arp, forwarding, idle, ip,
+    kill, knows_router, limit_arp, nft, power_off, restart_drained, start, start_container, stop,
+    switch_drops, switch_forgets, sysctl, undrain, upgrade, wait)
 
 FAR = [Clients("behind the router", host=router.FAR)]
 Routed = functools.partial(Situation, network="router", clients=FAR)
@@ -124,4 +125,39 @@ BLOCKED_PORTS = [
            setup=[ISOLATED_PORTS], baselines=(PREVIOUS,)),
 ]
 
-ALL = ROUTERS + FILTERS + PACING + BLOCKED_PORTS
+STARTS = [
+    Routed("quorum-starts-beside-proxy", "The gateway is a proxy. Two of three daemons return.",
+           [sysctl(router.NAME, net__ipv4__conf__eth0__proxy_arp=1),
+            stop("n3"), stop("n2"), stop("n1"), start("n1"), start("n2"), wait(10)],
+           "n1", clients=(), nodes=3, settings=QUORUM,
+           setup=[ip(router.NAME, f"route add 10.77.0.96/28 dev {router.FAR}")]),
+    Cached("cached-sole-holder-is-killed", "The last daemon is killed, and restarted after 1 s.",
+           [stop("n2"), wait(3), kill("n1"), wait(1), start("n1"), forget_arp(), RECOVERY], "n1"),
+    Ovn("ovn-upgrade-ipv6", "On OVN, the standby is upgraded. Then the holder dies.",
+        [stop("n2"), upgrade("n2"), start("n2"), wait(12), *POWER_CUT], "n2", address="fd77::100",
+        setup=[downgrade("n1"), downgrade("n2")]),
+    Situation("suppressed-quorum-restarts", "With ARP suppression, three daemons restart in turn.",
+              [*[one for name in ("n3", "n2", "n1") for one in (stop(name), start(name), wait(4))],
+               wait(4)], "n1", network="old-suppression", nodes=3, virtual_mac=True,
+              settings=QUORUM),
+]
+
+THERE_AND_BACK = [drain("n1"), wait(4), undrain("n1"), wait(5), drain("n1"), wait(4)]
+
+DRAINS_BESIDE_PREVIOUS = [
+    Routed("mixed-drains-with-firewall", "n2 is not upgraded. Both have stateful firewalls.",
+           THERE_AND_BACK, "n2", settings=KEEPS,
+           setup=[downgrade("n2"), nft("nodes", STATEFUL_INPUT + STATEFUL_OUTPUT)]),
+    Routed("mixed-drains-with-rp-filter", "n1 is not upgraded. Both have rp_filter and no gateway.",
+           THERE_AND_BACK, "n2", settings=KEEPS, clients=(),
+           setup=[downgrade("n1"), ip("nodes", "route del default"),
+                  sysctl("nodes", net__ipv4__conf__all__rp_filter=1)]),
+    # The guests' rules admit no VRRP. With keep_connections, no client depends on a reset.
+    Routed("upgrade-on-proxmox", "One guest with a firewall is upgraded. The other is drained.",
+           [drain("n2"), upgrade("n2"), restart_drained("n2"), wait(2), undrain("n2"), wait(3),
+            drain("n1"), wait(3), undrain("n1"), wait(5)],
+           "n1", network="proxmox-guests+router", address="fd77::100", settings=KEEPS,
+           setup=[downgrade("n1"), downgrade("n2")], baselines=(PREVIOUS,)),
+]
+
+ALL = ROUTERS + FILTERS + PACING + BLOCKED_PORTS + STARTS + DRAINS_BESIDE_PREVIOUS

@@ -102,7 +102,7 @@ static uint64_t longest_lease_ns(const struct core_config *config)
     return longest_ns;
 }
 
-/* For how long the host may have promised its vote, as parent/abstain.c stores it; the
+/* For how long the host may have promised its vote, as parent/run_dir.c stores it; the
  * note does not outlive a boot [SPEC R99]. */
 static uint64_t recall_votes(struct cluster *cluster, uint8_t node)
 {

@@ -224,7 +224,7 @@ static void test_exceptions_without_room_take_turns_from_heartbeat_to_heartbeat(
     free(core);
 }
 
-static uint8_t room; /* for exceptions; core_trim.c tests the real encoder */
+static uint8_t room; /* for exceptions; ../trim.c tests the real encoder */
 
 static bool has_room(const struct record *record)
 {

@@ -31,6 +31,23 @@ static bool asks_too_much(const struct judge *judge, uint8_t node, uint8_t vip)
     return false;
 }
 
+/* Was the node started with the voters that a peer has reloaded, but with a shorter lease? That
+ * may keep the peer from settling, and its votes then never count for the node [SPEC R103, R105].
+ */
+static bool keeps_peer_changing(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    const uint64_t lease_ns = cluster_vip_config(judge->cluster, node, vip)->lease_ns;
+    EACH_BIT (other, judge_live_nodes(judge)) {
+        const struct core_vip *config = cluster_vip_config(judge->cluster, other, vip);
+        const struct judge_node *peer = &judge->nodes[other];
+        if (config != NULL && config->lease_ns > lease_ns && peer->first_nodes != peer->nodes &&
+            judge->nodes[node].first_nodes == peer->nodes) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Could the node hold the VIP, if only as a last resort, and has it run for long enough to know? */
 static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uint64_t steady_ns)
 {
@@ -74,7 +91,8 @@ static struct plea why_stands_back(const struct judge *judge, uint8_t node, uint
     if (oracle_prefers_other_service(judge, node, vip)) {
         return (struct plea){EXCUSE_OTHER_SERVICE, NEVER};
     }
-    if (judge_is_voted(judge, vip) && asks_too_much(judge, node, vip)) {
+    if (judge_is_voted(judge, vip) &&
+        (asks_too_much(judge, node, vip) || keeps_peer_changing(judge, node, vip))) {
         return (struct plea){EXCUSE_LEASE_DIFFERS, NEVER};
     }
     if (!oracle_works(judge, node, vip) && is_kept_from_broken_node(judge, vip)) {

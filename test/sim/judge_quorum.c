@@ -122,17 +122,18 @@ static uint64_t unprobed_until_ns(const struct judge *judge, uint8_t holder, uin
     return ret;
 }
 
-/* Has a running holder lost its majority, after a cut had already hidden it from some node? The cut
- * that took the majority does not count, because no probe was lost before that one. */
+/* Has a running holder lost its majority, after a cut had already hidden it from a candidate? The
+ * cut that took the majority does not count, because no probe was lost before that one. */
 static bool was_hidden_before(const struct judge *judge, uint8_t holder, uint8_t vip)
 {
-    if (!is_up(judge, holder) || !judge->nodes[holder].unheard) {
+    if (!is_up(judge, holder) || hears_majority(judge, holder, UINT64_MAX)) {
         return false;
     }
     EACH_BIT (node, judge_live_nodes(judge) & ~BIT(holder)) {
         const struct judge_pair *pair = judge_pair(judge, node, holder);
-        if (pair->cut_ns == NEVER && pair->cut_began_ns + judge_convergence_ns(judge) <
-                                         judge->vips[vip].removed_ns[holder]) {
+        if (cluster_is_candidate(judge->cluster, node, vip) && pair->cut_ns == NEVER &&
+            pair->cut_began_ns + judge_convergence_ns(judge) <
+                judge->vips[vip].removed_ns[holder]) {
             return true;
         }
     }

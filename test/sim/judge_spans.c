@@ -31,17 +31,20 @@ static bool asks_too_much(const struct judge *judge, uint8_t node, uint8_t vip)
     return false;
 }
 
-/* Was the node started with the voters that a peer has reloaded, but with a shorter lease? That
- * may keep the peer from settling, and its votes then never count for the node [SPEC R103, R105].
- */
+/* Did the node start with a shorter lease, and with the voters to which a peer is still changing?
+ * The peer then may never settle, and its votes do not count for the node [SPEC R103, R105]. */
 static bool keeps_peer_changing(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     const uint64_t lease_ns = cluster_vip_config(judge->cluster, node, vip)->lease_ns;
     EACH_BIT (other, judge_live_nodes(judge)) {
         const struct core_vip *config = cluster_vip_config(judge->cluster, other, vip);
-        const struct judge_node *peer = &judge->nodes[other];
-        if (config != NULL && config->lease_ns > lease_ns && peer->first_nodes != peer->nodes &&
-            judge->nodes[node].first_nodes == peer->nodes) {
+        struct vip_view view = {0};
+        if (config == NULL || config->lease_ns <= lease_ns ||
+            judge->nodes[node].first_nodes != judge->nodes[other].nodes) {
+            continue;
+        }
+        cluster_view_vip(judge->cluster, other, vip, &view);
+        if (view.former_needed > 0) {
             return true;
         }
     }

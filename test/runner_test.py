@@ -254,8 +254,15 @@ class Release(Tree):
             done = self.run_script("--release")
             self.assertEqual(done.returncode, 1)
             self.assertIn("FAILED in docker: a: red\n", done.stdout)
+        self.assertIn("stands until a commit", done.stdout)
         self.git("commit", "--allow-empty", "-m", "fix")
         self.assertEqual(self.run_script("--release").returncode, 0)
+
+    def test_a_failure_of_safety_in_the_repetition_stands_too(self):
+        self.red_test(alone="<failure message='SafetyError'/>")
+        self.run_script("--release")
+        self.part("docker")
+        self.assertEqual(self.run_script("--release").returncode, 1)
 
     def test_a_change_of_the_core_or_the_wire_format_adds_the_whole_search(self):
         for folder in parts.SEARCHED:

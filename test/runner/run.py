@@ -85,9 +85,11 @@ def names(tests: list[Test], outcome: str) -> list[str]:
     return list(dict.fromkeys(test[0] for test in tests if test[1] == outcome))
 
 
-def passes_alone(part: parts.Part, minutes: int, test: str) -> bool:
+def passes_alone(part: parts.Part, minutes: int, test: str, unsafe: set[str]) -> bool:
+    """Adds the test to `unsafe` if it has a failure of safety now."""
     print(f"== {part.name}, only {test}", flush=True)
     alone = attempt(part, minutes, VG_ONLY=test)
+    unsafe |= alone.unsafe
     return alone.code == 0 and test in names(alone.tests, "passed")
 
 
@@ -97,7 +99,8 @@ def find_flaky(part: parts.Part, minutes: int, first: Attempt) -> list[str]:
     red = names(first.tests, "failed")
     if first.code != 1 or len(red) > REPEATED_MAX:
         return []
-    return [test for test in red if test not in first.unsafe and passes_alone(part, minutes, test)]
+    return [test for test in red
+            if test not in first.unsafe and passes_alone(part, minutes, test, first.unsafe)]
 
 
 def run(part: parts.Part, minutes: int, repeats_red_tests: bool = False) -> results.Result:

@@ -21,6 +21,8 @@ def show(rows: Mapping[str, results.Result | None]) -> collections.Counter[str]:
             print(f"FLAKY in {name}: {test}")
         for test in result.failed[:NAMED_MAX] if result else ():
             print(f"FAILED in {name}: {test}")
+        if result and result.unsafe:
+            print(f"A failure of safety in {name} stands until a commit with its fix passes.")
     counts = collections.Counter(one.outcome if one else "skipped" for one in rows.values())
     print(f"parts: {tally.summary(counts)}")
     return counts

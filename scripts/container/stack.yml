@@ -61,6 +61,7 @@ services:
       timeout: 10s
       retries: 2
       start_period: 30s
+    # If you add a slow hook, raise this together with `delay` and `monitor` below.
     stop_grace_period: 7s
     deploy:
       mode: global

@@ -251,9 +251,12 @@ static bool is_late_move_excused(const struct judge *judge, uint8_t node, uint8_
         longest(cause_ns, judge->backoff_until_ns) + judge_convergence_ns(judge);
     const bool is_patient = judge->patient || judge->patient_ns >= cause_ns;
     const bool is_dead = !cluster_is_alive(judge->cluster, node);
-    const uint64_t healed_ns = shortest(judge->off_link_ns, judge->cut_ns);
+    /* While a cut lasts, any cause may begin a link test, such as a candidate's start. */
+    const uint64_t tested_ns = judge->off_link_ns == NEVER
+                                   ? longest(judge->cut_ns, cause_ns)
+                                   : shortest(judge->off_link_ns, judge->cut_ns);
     return judge_excuses(judge, EXCUSE_KEPT_OUT, was_kept_out(judge, vip) ? cause_ns : 0) ||
-           judge_excuses(judge, EXCUSE_RECOVERS, judge->tests_links ? healed_ns : 0) ||
+           judge_excuses(judge, EXCUSE_RECOVERS, judge->tests_links ? tested_ns : 0) ||
            judge_excuses(judge, EXCUSE_UNSHARED, judge_unshared_ns(judge)) ||
            judge_excuses(judge, EXCUSE_BACK_OFF, judge->backoff_until_ns) ||
            judge_excuses(judge, EXCUSE_SLOW_DEATH, is_patient ? due_ns : 0) ||

@@ -6,6 +6,7 @@ control those, and docs/NETWORK.md therefore says to trust the port.
 """
 import collections
 import math
+import os
 
 from lab import discovery, frames, network
 from lab.profiles import base
@@ -32,6 +33,11 @@ class ArpLimit(base.Profile):
         self.shut: set[str] = set()
         self.last_second: dict[str, list[discovery.Packet]] = collections.defaultdict(list)
         self.busiest_second: dict[str, list[discovery.Packet]] = collections.defaultdict(list)
+
+    def missing(self) -> str | None:
+        """In a user namespace, nftables may not rewrite the kernel's requests."""
+        has_root = os.environ.get("VG_PRIVILEGES", "all") == "all"
+        return None if has_root else "needs the host's root to rewrite packets"
 
     def start(self) -> None:
         self.cleanup.callback(discovery.Recorder(self.net, self.count).close)

@@ -14,7 +14,7 @@ import keys  # noqa: E402
 import pcap  # noqa: E402
 import record as records  # noqa: E402
 from packing import pack  # noqa: E402
-from receiver import Knowledge, Receiver  # noqa: E402
+from receiver import UNKNOWN, Knowledge, Receiver  # noqa: E402
 
 NAMES = ("n1", "n2", "n3")
 HOLDING = records.STATES.index("holding")
@@ -57,7 +57,7 @@ def test_reference_verifies_and_decodes_what_daemons_send(three):
         for item in message["records"]:
             if item["record"]["node"] == keys.name_id("n1"):
                 reader.knowledge.seq["n1"] = item["record"]["seq"]
-        if said and "renewed" in message:
+        if message.get("renewed", UNKNOWN) != UNKNOWN:
             reader.knowledge.seq["n1"] = message["renewed"]
             renewed += 1
     # Until it says something new, the reference has nothing that is renewed.

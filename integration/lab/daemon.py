@@ -75,12 +75,6 @@ class Daemon:
         if number == signal.SIGKILL:
             self.process.wait(STOP_SECONDS)
             network.reap(pids[1:])
-        elif number == signal.SIGSTOP:
-            # A process stops only when it next gets a processor, and the audit may look before.
-            deadline = time.monotonic() + STOP_SECONDS
-            keeper = memory.named(pids, "keeper")
-            while keeper and network.state(keeper) in "RSD" and time.monotonic() < deadline:
-                time.sleep(0.001)
 
     def wait_exit(self, seconds=STOP_SECONDS):
         return self.process.wait(seconds)

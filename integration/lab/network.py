@@ -59,7 +59,7 @@ class Host:
     def runs_keeper(self):
         """False if the host's keeper is dead or frozen."""
         keeper = memory.named(self.pids(), "keeper")
-        return keeper is not None and state(keeper) not in "TZX"
+        return keeper is not None and not is_stopping(keeper) and state(keeper) not in "TZX"
 
 
 def plug(switch, spaces):
@@ -236,6 +236,16 @@ def state(pid):
             return file.read().rpartition(")")[2].split()[0]
     except OSError:
         return "X"
+
+
+def is_stopping(pid):
+    """True between SIGSTOP and the moment at which the process next gets a processor."""
+    try:
+        status = pathlib.Path(f"/proc/{pid}/status").read_text(encoding="ascii", errors="replace")
+    except OSError:
+        return False
+    pending = int(status.partition("\nShdPnd:")[2].split()[0], 16)
+    return bool(pending & 1 << (signal.SIGSTOP - 1))
 
 
 def gone(pid):

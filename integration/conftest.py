@@ -26,8 +26,6 @@ STRETCH = 2
 LONG = {"long", "docker", "mesh"}
 # What VG_MINUTES asks for, and room for what comes before and after.
 LONG_TEST_SECONDS = 60 * int(os.environ.get("VG_MINUTES", "10")) + 1200
-# What scripts/test has found: "all", "namespaces" (as root of a user namespace) or "none".
-PRIVILEGES = os.environ.get("VG_PRIVILEGES", "all")
 NO_NAMESPACES = "no network namespace can be made"
 
 
@@ -65,7 +63,7 @@ def pytest_runtest_setup(item):
     again.TIMERS_MS.clear()
     timing.begin_wait()
     audit.begin()
-    if PRIVILEGES != "all" and (marker := item.get_closest_marker("root")):
+    if netns.PRIVILEGES != "all" and (marker := item.get_closest_marker("root")):
         pytest.skip(f"needs the host's root to {marker.args[0]}")
 
 
@@ -105,7 +103,7 @@ def pytest_collection_modifyitems(config, items):
 def pytest_collection_finish(session):
     """Builds the previous release now, so that no test spends its time limit on that. Only long
     tests may ask for an older one, and a main path for none."""
-    if PRIVILEGES == "none":
+    if netns.PRIVILEGES == "none":
         return
     modules = {item.module for item in session.items if not item.get_closest_marker("main_path")}
     if any(hasattr(module, "earlier") for module in modules) and not earlier.missing():
@@ -157,7 +155,7 @@ def pytest_terminal_summary(terminalreporter):
 def clean_machine():
     signal.signal(signal.SIGTERM, stop_on_signal)
     with pytest.MonkeyPatch.context() as patch:
-        if PRIVILEGES == "none":
+        if netns.PRIVILEGES == "none":
             patch.setattr(netns, "make", lambda _names: pytest.skip(NO_NAMESPACES))
         else:
             netns.sweep()

@@ -21,6 +21,8 @@ SIOCGIFHWADDR = 0x8927
 SYSCTLS = pathlib.Path(__file__).with_name("sysctls.txt")
 NAME = re.compile(r"vg-(\d+)-.*")
 LIBC = ctypes.CDLL(None, use_errno=True)
+# What scripts/test has found: "all", "namespaces" (as root of a user namespace) or "none".
+PRIVILEGES = os.environ.get("VG_PRIVILEGES", "all")
 
 
 def run(*command, stdin=None, check=True, timeout=30):

@@ -6,9 +6,8 @@ control those, and docs/NETWORK.md therefore says to trust the port.
 """
 import collections
 import math
-import os
 
-from lab import discovery, frames, network
+from lab import discovery, frames, netns, network
 from lab.profiles import base
 
 CISCO_DEFAULT = 15
@@ -36,8 +35,7 @@ class ArpLimit(base.Profile):
 
     def missing(self) -> str | None:
         """In a user namespace, nftables may not rewrite the kernel's requests."""
-        has_root = os.environ.get("VG_PRIVILEGES", "all") == "all"
-        return None if has_root else "needs the host's root to rewrite packets"
+        return None if netns.PRIVILEGES == "all" else "needs the host's root to rewrite packets"
 
     def start(self) -> None:
         self.cleanup.callback(discovery.Recorder(self.net, self.count).close)

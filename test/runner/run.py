@@ -85,22 +85,18 @@ def names(tests: list[Test], outcome: str) -> list[str]:
     return list(dict.fromkeys(test[0] for test in tests if test[1] == outcome))
 
 
-def passes_alone(part: parts.Part, minutes: int, test: str, unsafe: set[str]) -> bool:
-    """Adds the test to `unsafe` if it has a failure of safety now."""
-    print(f"== {part.name}, only {test}", flush=True)
-    alone = attempt(part, minutes, VG_ONLY=test)
-    unsafe |= alone.unsafe
-    return alone.code == 0 and test in names(alone.tests, "passed")
-
-
-def find_flaky(part: parts.Part, minutes: int, first: Attempt) -> list[str]:
-    """Repeats each red test alone, and returns those that then pass. After any exit code but 1,
-    some tests may not have run at all. A failure of safety counts however rare it is."""
+def repeat_red_tests(part: parts.Part, minutes: int, first: Attempt) -> dict[str, Attempt]:
+    """Repeats each red test alone. After any exit code but 1, some tests may not have run at all.
+    A failure of safety counts however rare it is, so its test is not repeated."""
     red = names(first.tests, "failed")
     if first.code != 1 or len(red) > REPEATED_MAX:
-        return []
-    return [test for test in red
-            if test not in first.unsafe and passes_alone(part, minutes, test, first.unsafe)]
+        return {}
+    repeated = {}
+    for test in red:
+        if test not in first.unsafe:
+            print(f"== {part.name}, only {test}", flush=True)
+            repeated[test] = attempt(part, minutes, VG_ONLY=test)
+    return repeated
 
 
 def run(part: parts.Part, minutes: int, repeats_red_tests: bool = False) -> results.Result:
@@ -108,7 +104,10 @@ def run(part: parts.Part, minutes: int, repeats_red_tests: bool = False) -> resu
     commit, began = tree.head(), time.monotonic()
     first = attempt(part, minutes)
     by_code = OUTCOMES.get(first.code, "failed")
-    flaky = find_flaky(part, minutes, first) if repeats_red_tests else []
+    repeated = repeat_red_tests(part, minutes, first) if repeats_red_tests else {}
+    flaky = [test for test, alone in repeated.items()
+             if alone.code == 0 and test in names(alone.tests, "passed")]
+    unsafe = first.unsafe.union(*(alone.unsafe for alone in repeated.values()))
     tests = [test for test in first.tests if test[0] not in flaky]
     tests += [(test, "passed", "", ["it failed, and then passed alone"]) for test in flaky]
     if not first.tests or by_code == "failed" and not names(first.tests, "failed"):
@@ -118,4 +117,4 @@ def run(part: parts.Part, minutes: int, repeats_red_tests: bool = False) -> resu
     outcome = next(one for one in ("failed", "passed", "skipped") if counts[one])
     return results.Result(outcome, commit, time.time(), round(time.monotonic() - began),
                           tally.summary(counts), names(tests, "failed"), flaky,
-                          unsafe=sorted(first.unsafe.intersection(names(tests, "failed"))))
+                          unsafe=sorted(unsafe.intersection(names(tests, "failed"))))

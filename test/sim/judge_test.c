@@ -281,6 +281,58 @@ static void a_configuration_counts_only_between_the_holders(void **state)
     assert_true(journal.tallies[DUAL_UNNAMED].total_ns > MS(60000));
 }
 
+static void stop(uint8_t node)
+{
+    judge_stops(&judge, node);
+    cluster_stop(cluster, node);
+    judge_fault(&judge);
+    run(5000);
+}
+
+/* A cannot settle without B, which starts with the new voters and a lease that is too short. */
+static void a_shorter_lease_excuses_a_change_of_voters_that_cannot_end(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM);
+    hides = false;
+    stop(C);
+    stop(B);
+    configure(A, B);
+    struct cluster_file file = *cluster_file(cluster, A);
+    file.lease_ns = 3 * T_NS;
+    cluster_write_file(cluster, B, &file);
+    cluster_start(cluster, B);
+    judge_starts(&judge, B);
+    run(60000);
+    assert_int_equal(judge.vips[0].holders, 0);
+    assert_int_equal(judge.broken, RULE_NONE);
+    assert_true(journal.tallies[DUAL_NONE + (unsigned)EXCUSE_LEASE_DIFFERS].total_ns > MS(50000));
+
+    stop(B);
+    cluster_write_file(cluster, B, cluster_file(cluster, A));
+    cluster_start(cluster, B);
+    judge_starts(&judge, B);
+    run(15000);
+    assert_int_equal(judge.vips[0].holders, BIT(A));
+    assert_int_equal(judge.broken, RULE_NONE);
+}
+
+static void a_cut_excuses_a_late_move_only_for_one_link_test(void **state)
+{
+    (void)state;
+    begin(VIP_AVAILABLE);
+    judge.tests_links = true;
+    cut(A, B, true);
+    run(30000);
+    judge.vips[0].cause_ns = now_of(&judge);
+    cluster_run(cluster, judge_convergence_ns(&judge) + MS(1));
+    judge_stillness(&judge, A, 0);
+    assert_int_equal(judge.broken, RULE_NONE);
+    cluster_run(cluster, judge_cut_off_ns(&judge));
+    judge_stillness(&judge, A, 0);
+    assert_int_equal(judge.broken, RULE_STILL);
+}
+
 static void a_duplicate_that_never_voted_is_no_excuse(void **state)
 {
     (void)state;
@@ -333,6 +385,8 @@ int main(void)
         cmocka_unit_test(only_an_earlier_cut_excuses_the_wait_for_an_isolated_holder),
         cmocka_unit_test_teardown(a_partition_counts_only_between_the_holders, end),
         cmocka_unit_test_teardown(a_configuration_counts_only_between_the_holders, end),
+        cmocka_unit_test_teardown(a_shorter_lease_excuses_a_change_of_voters_that_cannot_end, end),
+        cmocka_unit_test_teardown(a_cut_excuses_a_late_move_only_for_one_link_test, end),
         cmocka_unit_test_teardown(a_duplicate_that_never_voted_is_no_excuse, end),
         cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation, end),
         cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation_in_mode_quorum, end),

@@ -27,8 +27,8 @@ static bool is_up(const struct judge *judge, uint8_t node)
     return judge->nodes[node].down_since_ns == NEVER && !judge->nodes[node].in_order;
 }
 
-/* During a change of voters, a node votes only with a majority of the former set [SPEC R101]. */
-static bool is_voter(const struct judge *judge, uint8_t node)
+/* The view names the node's former set of voters while the node is changing [SPEC R100]. */
+static struct vip_view view_of_votes(const struct judge *judge, uint8_t node)
 {
     struct vip_view view = {0};
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
@@ -37,27 +37,45 @@ static bool is_voter(const struct judge *judge, uint8_t node)
             break;
         }
     }
-    unsigned former = 0;
+    return view;
+}
+
+/* During a change of voters, a node also needs a majority of the former set [SPEC R101]. */
+static bool has_former_majority(const struct judge *judge, uint8_t node, uint64_t nodes)
+{
+    const struct vip_view view = view_of_votes(judge, node);
+    return (unsigned)__builtin_popcountll(view.former_voters & nodes) >= view.former_needed;
+}
+
+static bool is_voter(const struct judge *judge, uint8_t node)
+{
+    uint64_t up = 0;
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
-        former += (view.former_voters & BIT(other)) != 0 && is_up(judge, other) ? 1U : 0U;
+        up |= is_up(judge, other) ? BIT(other) : 0;
     }
-    return former >= view.former_needed;
+    return has_former_majority(judge, node, up);
 }
 
 /* Claims and grants are not relayed, so one cut path can cost both ends their majority. */
 static bool hears_majority(const struct judge *judge, uint8_t node, uint64_t voters)
 {
-    const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
-    unsigned count = is_voter(judge, node) ? 1U : 0U;
-    for (uint8_t i = 0; i < file->node_count; i++) {
-        uint8_t other = file->nodes[i];
-        count += other != node && (voters & BIT(other)) != 0 && is_up(judge, other) &&
-                         is_voter(judge, other) && cluster_is_joined(judge->cluster, node, other) &&
-                         cluster_is_joined(judge->cluster, other, node)
-                     ? 1U
-                     : 0U;
+    if (judge->mode == VIP_AVAILABLE) {
+        return true;
     }
-    return judge->mode == VIP_AVAILABLE || count > file->node_count / 2U;
+    uint64_t heard = BIT(node);
+    for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
+        const bool is_joined = cluster_is_joined(judge->cluster, node, other) &&
+                               cluster_is_joined(judge->cluster, other, node);
+        heard |= is_up(judge, other) && is_joined ? BIT(other) : 0;
+    }
+    const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
+    unsigned count = 0;
+    for (uint8_t i = 0; i < file->node_count; i++) {
+        const uint8_t other = file->nodes[i];
+        const bool votes = other == node || (voters & heard & BIT(other)) != 0;
+        count += votes && is_voter(judge, other) ? 1U : 0U;
+    }
+    return count > file->node_count / 2U && has_former_majority(judge, node, heard);
 }
 
 /* Was `a` started with a voter that `b` lacks? Then it knows no former set, and their votes may
@@ -68,13 +86,23 @@ static bool started_ahead(const struct judge *judge, uint8_t a, uint8_t b)
            (judge->nodes[a].first_nodes & judge->nodes[a].nodes & ~judge->nodes[b].nodes) != 0;
 }
 
+/* Was the node started with the set to which the voter is still changing? The voter's grants then
+ * name a set that the node does not know [SPEC R102, R105]. */
+static bool lags_behind(const struct judge *judge, uint8_t voter, uint8_t node)
+{
+    const struct judge_node *state = &judge->nodes[node];
+    return state->first_nodes == state->nodes && judge->nodes[voter].nodes == state->nodes &&
+           view_of_votes(judge, voter).former_needed > 0;
+}
+
 /* A node does not vote for a VIP that is not in its configuration [SPEC R47]. */
 bool judge_hears_majority(const struct judge *judge, uint8_t node, uint8_t vip)
 {
     uint64_t voters = 0;
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
         const bool votes = is_up(judge, other) && cluster_names_vip(judge->cluster, other, vip) &&
-                           !started_ahead(judge, node, other) && !started_ahead(judge, other, node);
+                           !started_ahead(judge, node, other) &&
+                           !started_ahead(judge, other, node) && !lags_behind(judge, other, node);
         voters |= votes ? BIT(other) : 0;
     }
     return hears_majority(judge, node, voters);

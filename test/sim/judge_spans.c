@@ -31,26 +31,6 @@ static bool asks_too_much(const struct judge *judge, uint8_t node, uint8_t vip)
     return false;
 }
 
-/* Did the node start with a shorter lease, and with the voters to which a peer is still changing?
- * The peer then may never settle, and its votes do not count for the node [SPEC R103, R105]. */
-static bool keeps_peer_changing(const struct judge *judge, uint8_t node, uint8_t vip)
-{
-    const uint64_t lease_ns = cluster_vip_config(judge->cluster, node, vip)->lease_ns;
-    EACH_BIT (other, judge_live_nodes(judge)) {
-        const struct core_vip *config = cluster_vip_config(judge->cluster, other, vip);
-        struct vip_view view = {0};
-        if (config == NULL || config->lease_ns <= lease_ns ||
-            judge->nodes[node].first_nodes != judge->nodes[other].nodes) {
-            continue;
-        }
-        cluster_view_vip(judge->cluster, other, vip, &view);
-        if (view.former_needed > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Could the node hold the VIP, if only as a last resort, and has it run for long enough to know? */
 static bool could_hold(const struct judge *judge, uint8_t node, uint8_t vip, uint64_t steady_ns)
 {
@@ -94,8 +74,7 @@ static struct plea why_stands_back(const struct judge *judge, uint8_t node, uint
     if (oracle_prefers_other_service(judge, node, vip)) {
         return (struct plea){EXCUSE_OTHER_SERVICE, NEVER};
     }
-    if (judge_is_voted(judge, vip) &&
-        (asks_too_much(judge, node, vip) || keeps_peer_changing(judge, node, vip))) {
+    if (judge_is_voted(judge, vip) && asks_too_much(judge, node, vip)) {
         return (struct plea){EXCUSE_LEASE_DIFFERS, NEVER};
     }
     if (!oracle_works(judge, node, vip) && is_kept_from_broken_node(judge, vip)) {

@@ -317,6 +317,26 @@ static void a_shorter_lease_excuses_a_change_of_voters_that_cannot_end(void **st
     assert_int_equal(judge.broken, RULE_NONE);
 }
 
+static void a_changing_node_needs_contact_with_its_former_voters(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM);
+    hides = false;
+    const struct cluster_file all = *cluster_file(cluster, A);
+    configure(A, B);
+    configure(B, A);
+    stop(C);
+    run(15000);
+    cluster_start(cluster, C);
+    judge_starts(&judge, C);
+    cluster_write_file(cluster, A, &all);
+    assert_true(cluster_reload(cluster, A));
+    run(1000);
+    assert_true(judge_hears_majority(&judge, A, 0));
+    cut(A, B, true);
+    assert_false(judge_hears_majority(&judge, A, 0));
+}
+
 static void a_cut_excuses_a_late_move_only_for_one_link_test(void **state)
 {
     (void)state;
@@ -386,6 +406,7 @@ int main(void)
         cmocka_unit_test_teardown(a_partition_counts_only_between_the_holders, end),
         cmocka_unit_test_teardown(a_configuration_counts_only_between_the_holders, end),
         cmocka_unit_test_teardown(a_shorter_lease_excuses_a_change_of_voters_that_cannot_end, end),
+        cmocka_unit_test_teardown(a_changing_node_needs_contact_with_its_former_voters, end),
         cmocka_unit_test_teardown(a_cut_excuses_a_late_move_only_for_one_link_test, end),
         cmocka_unit_test_teardown(a_duplicate_that_never_voted_is_no_excuse, end),
         cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation, end),

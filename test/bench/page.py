@@ -10,7 +10,7 @@ import subject
 
 COLUMNS = 120
 STALL_MS = 20  # a round in which the machine itself stalled this long says little
-HANDWRITTEN = "## Flood\n"  # the page is kept from this heading on
+HANDWRITTEN = "## Simulated clusters\n"  # the page is kept from this heading on
 PROGRAMS = ("vipgossip", "keepalived")
 # Unit -> what the saved figure is divided by.
 SCALES = {"kB/s": 1000, "MiB": 1024}

@@ -186,7 +186,9 @@ static enum demand judge_service(struct judge *judge, uint8_t vip)
     const bool is_served = judge_reaches_service(judge, vip);
     state->failing_since_ns = is_served ? NEVER : shortest(state->failing_since_ns, now_ns);
     judge_follow_unattended(judge, vip);
-    if (state->followed != cluster_announcer(judge->cluster, vip)) {
+    /* A change of voters ends without an event, and may give a candidate its majority. */
+    if (state->followed != cluster_announcer(judge->cluster, vip) ||
+        (!is_served && judge_is_voted(judge, vip))) {
         judge_follow_demand(judge, vip);
     }
     const uint64_t span_ns = judge_outage_ns(judge, vip);

@@ -477,6 +477,7 @@ void judge_starts(struct judge *judge, uint8_t node)
     judge_ends_takes(judge, node);
     judge_follow_file(judge, node);
     state->first_nodes = state->nodes;
+    state->nodes_changed_ns = 0;
     judge_fault(judge);
 }
 

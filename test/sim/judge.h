@@ -117,7 +117,7 @@ struct judge_node {
     bool refuses;    /* its kernel refuses addresses, or did so recently */
     bool has_died;   /* the last incarnation ended without a shutdown */
     unsigned reload_count;
-    uint64_t removal_ns; /* when its reload last removed a node */
+    uint64_t nodes_changed_ns; /* when a reload last changed `nodes`; 0: not since its start */
     /* Whether its claims may be failing to reach a majority, and when that was last so. */
     bool unheard;
     uint64_t unheard_ns;

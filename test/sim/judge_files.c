@@ -72,8 +72,8 @@ void judge_reloaded(struct judge *judge, const struct cluster_news *news)
     }
     const uint64_t former = state->nodes;
     judge_follow_file(judge, node);
-    if ((former & ~state->nodes) != 0) {
-        state->removal_ns = now_of(judge);
+    if (state->nodes != former) {
+        state->nodes_changed_ns = now_of(judge);
     }
     if (news->of_members && sees_all_holders(judge, node)) {
         state->greeted |= state->nodes & ~former;

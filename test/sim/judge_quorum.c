@@ -91,7 +91,7 @@ static bool started_ahead(const struct judge *judge, uint8_t a, uint8_t b)
 static bool lags_behind(const struct judge *judge, uint8_t voter, uint8_t node)
 {
     const struct judge_node *state = &judge->nodes[node];
-    return state->first_nodes == state->nodes && judge->nodes[voter].nodes == state->nodes &&
+    return state->nodes_changed_ns == 0 && judge->nodes[voter].nodes == state->nodes &&
            view_of_votes(judge, voter).former_needed > 0;
 }
 

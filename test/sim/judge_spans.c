@@ -163,7 +163,7 @@ static uint64_t round_trips_ns(const struct judge *judge)
 /* A node forgets that the VIP was held when it removes a node [SPEC R47]. */
 static bool may_know_no_holder(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    const uint64_t reloaded_ns = longest(judge->news_ns, judge->nodes[node].removal_ns);
+    const uint64_t reloaded_ns = longest(judge->news_ns, judge->nodes[node].nodes_changed_ns);
     const uint64_t new_ns =
         longest(longest(judge->good_since_ns, reloaded_ns), judge->vips[vip].linked_ns[node]);
     const uint64_t span_ns =

@@ -337,6 +337,29 @@ static void a_changing_node_needs_contact_with_its_former_voters(void **state)
     assert_false(judge_hears_majority(&judge, A, 0));
 }
 
+static void only_a_started_node_waits_for_its_peers_to_settle(void **state)
+{
+    (void)state;
+    begin(VIP_QUORUM);
+    hides = false;
+    const struct cluster_file all = *cluster_file(cluster, A);
+    configure(A, B);
+    configure(B, A);
+    stop(C);
+    run(15000);
+    for (uint8_t node = A; node <= B; node++) {
+        cluster_write_file(cluster, node, &all);
+        assert_true(cluster_reload(cluster, node));
+    }
+    run(100);                                        /* less than the lease that they wait out */
+    assert_true(judge_hears_majority(&judge, A, 0)); /* it is back at its first set */
+    cluster_start(cluster, C);
+    judge_starts(&judge, C);
+    assert_false(judge_hears_majority(&judge, C, 0));
+    run(11000);
+    assert_true(judge_hears_majority(&judge, C, 0));
+}
+
 static void a_cut_excuses_a_late_move_only_for_one_link_test(void **state)
 {
     (void)state;
@@ -407,6 +430,7 @@ int main(void)
         cmocka_unit_test_teardown(a_configuration_counts_only_between_the_holders, end),
         cmocka_unit_test_teardown(a_shorter_lease_excuses_a_change_of_voters_that_cannot_end, end),
         cmocka_unit_test_teardown(a_changing_node_needs_contact_with_its_former_voters, end),
+        cmocka_unit_test_teardown(only_a_started_node_waits_for_its_peers_to_settle, end),
         cmocka_unit_test_teardown(a_cut_excuses_a_late_move_only_for_one_link_test, end),
         cmocka_unit_test_teardown(a_duplicate_that_never_voted_is_no_excuse, end),
         cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation, end),

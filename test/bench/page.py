@@ -99,7 +99,7 @@ SECTIONS = [
     ("Unreliable networks and busy hosts",
      "The holder stays alive in these scenarios. The result of `busy` depends on the machine: "
      "if its hypervisor pauses it under load, that looks like a dead holder. The last row counts "
-     "only the rounds with a failover, and keepalived's outage varies widely between them.",
+     "only the rounds with a failover.",
      [*((f"Failovers in {scenarios.LOSS_SECONDS} s of {percent} % packet loss",
          f"loss_{percent}", "takeovers", "") for percent in (20, 30, 40)),
       (f"Failovers in {scenarios.BUSY_SECONDS} s with 15 busy processes per CPU", "busy",
@@ -151,7 +151,8 @@ SECTIONS = [
       for nodes in (3, 64)]),
     ("Forwarded connections",
      "After a planned move, the new holder [forwards existing TCP connections](../CONNECTIONS.md) "
-     "to the old one.",
+     "to the old one. Throughput and connection rate vary more between rounds than with "
+     "forwarding.",
      [("Round trip, direct", "connections", "answer_us_direct", "µs"),
       ("Round trip, forwarded", "connections", "answer_us_passed_on", "µs"),
       ("Throughput, direct", "connections", "sent_mb_per_s_direct", "MiB/s"),

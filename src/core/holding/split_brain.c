@@ -68,9 +68,12 @@ void split_brain_on_packet(struct core *core, uint8_t vip)
     core->dirty = true;
 }
 
-void split_brain_on_frame(struct core *core, uint8_t vip)
+void split_brain_on_frame(struct core *core, uint8_t vip, uint8_t node)
 {
-    if (own_is_isolated(core, vip))
+    /* A dead node's record is out of date: the node may receive again, and serve unheard. */
+    const bool is_deaf =
+        node != NODE_NONE && members_is_live(core, node) && split_brain_is_deaf(core, node);
+    if (own_is_isolated(core, vip) && !is_deaf)
         vip_listen_until(core, vip, core->arbiters[vip].isolated_until);
 }
 

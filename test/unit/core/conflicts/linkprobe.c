@@ -86,6 +86,28 @@ static void test_a_standby_that_receives_nothing_costs_the_client_nothing(void *
     }
 }
 
+/* For 3 s after it meets its peers, such a holder leaves the clients to any host that serves. */
+static void test_a_holder_that_was_isolated_leaves_no_client_to_a_deaf_standby(void **unused)
+{
+    (void)unused;
+    for (uint64_t met_ns = MS(500); met_ns < MS(3500); met_ns += MS(250)) {
+        struct cluster_config config = config_of(3);
+        config.has_no_neighbours = true;
+        struct cluster *cluster = cluster_new(&config);
+        cluster_start(cluster, A);
+        cluster_run(cluster, MS(8000));
+        cluster_start(cluster, B);
+        cluster_start(cluster, C);
+        cluster_run(cluster, met_ns);
+        cluster_mark(cluster);
+        cluster_deafen(cluster, B, true);
+        cluster_run(cluster, MS(6000));
+        cluster_deafen(cluster, B, false);
+        cluster_run(cluster, MS(3000));
+        expect(cluster, 1U << A, MS(5));
+    }
+}
+
 /* `early`: the announcements that are due after the repair, but before any packet arrives. */
 static void hear_third_node_first(uint64_t deaf_ns, uint64_t early)
 {
@@ -404,6 +426,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_standby_that_receives_nothing_costs_the_client_nothing),
+        cmocka_unit_test(test_a_holder_that_was_isolated_leaves_no_client_to_a_deaf_standby),
         cmocka_unit_test(test_a_deaf_standby_that_hears_a_third_node_first_takes_no_client),
         cmocka_unit_test(test_a_deaf_standby_takes_no_client_whenever_its_reception_returns),
         cmocka_unit_test(test_a_yield_on_the_link_leaves_no_vacancy_to_a_third_node),

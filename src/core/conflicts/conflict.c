@@ -243,7 +243,7 @@ void conflict_on_frame(struct core *core, const struct event *event)
         return;
     if (!is_disregarded) {
         claim_answered(core, vip, number);
-        split_brain_on_frame(core, vip, macs_owner(core, number));
+        split_brain_on_frame(core, vip, number);
     }
     if (event->frame.is_virtual || is_known_mac(core, number) || vip_is_being_freed(core, vip))
         return;

@@ -10,6 +10,7 @@
 #include "election/election.h"
 #include "holding/vip.h"
 #include "membership/gossip.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 
 /* Two nodes hear each other within this time after a switch port begins to forward. The kernel
@@ -68,12 +69,15 @@ void split_brain_on_packet(struct core *core, uint8_t vip)
     core->dirty = true;
 }
 
-void split_brain_on_frame(struct core *core, uint8_t vip, uint8_t node)
+void split_brain_on_frame(struct core *core, uint8_t vip, uint64_t mac)
 {
+    if (!own_is_isolated(core, vip))
+        return;
+    const uint8_t node = macs_owner(core, mac);
     /* A dead node's record is out of date: the node may receive again, and serve unheard. */
     const bool is_deaf =
         node != NODE_NONE && members_is_live(core, node) && split_brain_is_deaf(core, node);
-    if (own_is_isolated(core, vip) && !is_deaf)
+    if (!is_deaf)
         vip_listen_until(core, vip, core->arbiters[vip].isolated_until);
 }
 

@@ -8,9 +8,9 @@
 void split_brain_on_claim(struct core *core, uint8_t vip);
 /* Notes that something has arrived. That ends the isolation, unless another holder appears soon. */
 void split_brain_on_packet(struct core *core, uint8_t vip);
-/* Notes that `node`, or with NODE_NONE another host, answers for the VIP. A holder that was
- * isolated leaves it the clients, unless it receives nothing and cannot serve them. */
-void split_brain_on_frame(struct core *core, uint8_t vip, uint8_t node);
+/* Notes that the host with this MAC answers for the VIP. A holder that was isolated leaves the
+ * clients to that host, unless the host is a deaf peer, which cannot serve them. */
+void split_brain_on_frame(struct core *core, uint8_t vip, uint64_t mac);
 
 /* Is another node holding or releasing a VIP that this node holds? */
 bool split_brain_exists(const struct core *core);

@@ -98,6 +98,57 @@ static void test_a_standby_that_was_cut_off_gives_the_vip_back(void **state)
     }
 }
 
+/* B would yield to a holder that does not hear it [SPEC R68], so the link has to decide first. */
+static void test_a_standby_that_was_cut_off_yields_without_a_heartbeat(void **state)
+{
+    (void)state;
+    for (uint64_t blocked_ns = MS(5000); blocked_ns < MS(7000); blocked_ns += MS(70)) {
+        struct cluster_config config = ranked(1);
+        config.node_count = 2;
+        config.preempt = false;
+        struct cluster *cluster = start_without_a(&config);
+        cluster_start(cluster, A);
+        settle(cluster);
+        cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, true);
+        cluster_run(cluster, blocked_ns);
+        assert_int_equal(cluster_holders(cluster, 0), BIT(A) | BIT(B));
+        cluster_cut_beats(cluster, B, A);
+        cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
+        assert_b_serves_for(cluster, MS(6000));
+        cluster_free(cluster);
+    }
+}
+
+/* B was deaf when A last heard it. It has recovered since, and takes over from C. Only its
+ * announcements reach A. */
+static void test_an_old_report_of_deafness_does_not_make_an_isolated_holder_announce(void **state)
+{
+    (void)state;
+    struct cluster_config config = ranked(1);
+    config.preempt = false;
+    struct cluster *cluster = cluster_new(&config);
+    cluster_start(cluster, C);
+    settle(cluster);
+    cluster_start(cluster, A);
+    cluster_start(cluster, B);
+    settle(cluster);
+    cluster_deafen(cluster, B, true);
+    settle(cluster);
+    cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, true);
+    cluster_deafen(cluster, B, false);
+    cluster_run(cluster, MS(10000));
+    cluster_stop(cluster, C);
+    cluster_run(cluster, MS(20));
+    cluster_cut(cluster, A, B, true);
+    cluster_cut_beats(cluster, B, A);
+    cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
+    const uint64_t announcements = cluster_announcements(cluster, A);
+    cluster_run(cluster, MS(2500));
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A) | BIT(B));
+    assert_int_equal(cluster_announcements(cluster, A), announcements);
+    cluster_free(cluster);
+}
+
 static void test_with_spread_the_node_returns_with_its_own_vips(void **state)
 {
     (void)state;
@@ -208,6 +259,8 @@ int main(void)
         cmocka_unit_test(test_the_delay_of_a_preferred_node_counts_from_the_meeting),
         cmocka_unit_test(test_a_node_that_started_alone_has_served_once_its_link_replies),
         cmocka_unit_test(test_a_standby_that_was_cut_off_gives_the_vip_back),
+        cmocka_unit_test(test_a_standby_that_was_cut_off_yields_without_a_heartbeat),
+        cmocka_unit_test(test_an_old_report_of_deafness_does_not_make_an_isolated_holder_announce),
         cmocka_unit_test(test_with_spread_the_node_returns_with_its_own_vips),
         cmocka_unit_test(test_the_winner_learns_of_a_split_brain_that_the_link_resolved),
         cmocka_unit_test(test_the_last_node_announces_when_its_isolation_ends),

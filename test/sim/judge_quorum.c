@@ -27,6 +27,15 @@ static bool is_up(const struct judge *judge, uint8_t node)
     return judge->nodes[node].down_since_ns == NEVER && !judge->nodes[node].in_order;
 }
 
+static uint64_t nodes_up(const struct judge *judge)
+{
+    uint64_t up = 0;
+    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
+        up |= is_up(judge, node) ? BIT(node) : 0;
+    }
+    return up;
+}
+
 /* The view names the node's former set of voters while the node is changing [SPEC R100]. */
 static struct vip_view view_of_votes(const struct judge *judge, uint8_t node)
 {
@@ -47,33 +56,25 @@ static bool has_former_majority(const struct judge *judge, uint8_t node, uint64_
     return (unsigned)__builtin_popcountll(view.former_voters & nodes) >= view.former_needed;
 }
 
-static bool is_voter(const struct judge *judge, uint8_t node)
-{
-    uint64_t up = 0;
-    for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
-        up |= is_up(judge, other) ? BIT(other) : 0;
-    }
-    return has_former_majority(judge, node, up);
-}
-
 /* Claims and grants are not relayed, so one cut path can cost both ends their majority. */
 static bool hears_majority(const struct judge *judge, uint8_t node, uint64_t voters)
 {
     if (judge->mode == VIP_AVAILABLE) {
         return true;
     }
+    const uint64_t up = nodes_up(judge);
     uint64_t heard = BIT(node);
-    for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
+    EACH_BIT (other, up) {
         const bool is_joined = cluster_is_joined(judge->cluster, node, other) &&
                                cluster_is_joined(judge->cluster, other, node);
-        heard |= is_up(judge, other) && is_joined ? BIT(other) : 0;
+        heard |= is_joined ? BIT(other) : 0;
     }
     const struct cluster_file *file = cluster_file_in_use(judge->cluster, node);
     unsigned count = 0;
     for (uint8_t i = 0; i < file->node_count; i++) {
         const uint8_t other = file->nodes[i];
         const bool votes = other == node || (voters & heard & BIT(other)) != 0;
-        count += votes && is_voter(judge, other) ? 1U : 0U;
+        count += votes && has_former_majority(judge, other, up) ? 1U : 0U;
     }
     return count > file->node_count / 2U && has_former_majority(judge, node, heard);
 }
@@ -86,13 +87,29 @@ static bool started_ahead(const struct judge *judge, uint8_t a, uint8_t b)
            (judge->nodes[a].first_nodes & judge->nodes[a].nodes & ~judge->nodes[b].nodes) != 0;
 }
 
+/* Have all nodes had the voter's configuration on a good network for twice as long as any
+ * voter needs to settle? [SPEC R103] */
+static bool must_have_settled(const struct judge *judge, uint8_t voter)
+{
+    const uint32_t config = cluster_core_config(judge->cluster, voter)->config;
+    EACH_BIT (node, judge_live_nodes(judge)) {
+        if (cluster_core_config(judge->cluster, node)->config != config) {
+            return false;
+        }
+    }
+    const uint64_t calm_ns =
+        longest(longest(judge->fault_ns, judge->indirect_ns), judge->good_since_ns);
+    return judge->direct && judge_is_settled(judge) && since(judge, calm_ns) > 2 * ABSTAINS_NS;
+}
+
 /* Was the node started with the set to which the voter is still changing? The voter's grants then
- * name a set that the node does not know [SPEC R102, R105]. */
+ * name a set that the node does not know [SPEC R102, R105]. Those of a voter that is undoing a
+ * change do count, but its view does not show that. */
 static bool lags_behind(const struct judge *judge, uint8_t voter, uint8_t node)
 {
     const struct judge_node *state = &judge->nodes[node];
     return state->nodes_changed_ns == 0 && judge->nodes[voter].nodes == state->nodes &&
-           view_of_votes(judge, voter).former_needed > 0;
+           view_of_votes(judge, voter).former_needed > 0 && !must_have_settled(judge, voter);
 }
 
 /* A node does not vote for a VIP that is not in its configuration [SPEC R47]. */
@@ -317,14 +334,13 @@ uint64_t judge_voting_ns(const struct judge *judge)
 /* Uses the largest voter set in use, since configurations differ during a change. */
 bool judge_has_majority(const struct judge *judge)
 {
+    const uint64_t up = nodes_up(judge);
     unsigned count = 0;
     uint8_t voters = 0;
-    for (uint8_t node = 0; node < cluster_node_count(judge->cluster); node++) {
-        if (is_up(judge, node)) {
-            uint8_t in_file = cluster_file_in_use(judge->cluster, node)->node_count;
-            voters = in_file > voters ? in_file : voters;
-            count += is_voter(judge, node) ? 1U : 0U;
-        }
+    EACH_BIT (node, up) {
+        uint8_t in_file = cluster_file_in_use(judge->cluster, node)->node_count;
+        voters = in_file > voters ? in_file : voters;
+        count += has_former_majority(judge, node, up) ? 1U : 0U;
     }
     return judge->mode == VIP_AVAILABLE || count > voters / 2U;
 }

@@ -40,6 +40,12 @@ static void run(uint64_t span_ms)
     cluster_run(cluster, MS(span_ms));
 }
 
+static void start(uint8_t node)
+{
+    cluster_start(cluster, node);
+    judge_starts(&judge, node);
+}
+
 /* Starts three nodes, and waits until A has long been the holder. */
 static void begin(enum vip_mode mode)
 {
@@ -59,8 +65,7 @@ static void begin(enum vip_mode mode)
     judge.cluster = cluster = cluster_new(&config);
     judge_conditions_are(&judge);
     for (uint8_t node = 0; node < config.node_count; node++) {
-        cluster_start(cluster, node);
-        judge_starts(&judge, node);
+        start(node);
     }
     run(30000);
     assert_int_equal(judge.vips[0].holders, BIT(A));
@@ -301,8 +306,7 @@ static void a_shorter_lease_excuses_a_change_of_voters_that_cannot_end(void **st
     struct cluster_file file = *cluster_file(cluster, A);
     file.lease_ns = 3 * T_NS;
     cluster_write_file(cluster, B, &file);
-    cluster_start(cluster, B);
-    judge_starts(&judge, B);
+    start(B);
     run(60000);
     assert_int_equal(judge.vips[0].holders, 0);
     assert_int_equal(judge.broken, RULE_NONE);
@@ -310,27 +314,35 @@ static void a_shorter_lease_excuses_a_change_of_voters_that_cannot_end(void **st
 
     stop(B);
     cluster_write_file(cluster, B, cluster_file(cluster, A));
-    cluster_start(cluster, B);
-    judge_starts(&judge, B);
+    start(B);
     run(15000);
     assert_int_equal(judge.vips[0].holders, BIT(A));
     assert_int_equal(judge.broken, RULE_NONE);
 }
 
-static void a_changing_node_needs_contact_with_its_former_voters(void **state)
+/* Leaves A and B settled on a set without C, and C stopped. */
+static void begin_without_c(void)
 {
-    (void)state;
     begin(VIP_QUORUM);
     hides = false;
-    const struct cluster_file all = *cluster_file(cluster, A);
     configure(A, B);
     configure(B, A);
     stop(C);
     run(15000);
-    cluster_start(cluster, C);
-    judge_starts(&judge, C);
-    cluster_write_file(cluster, A, &all);
-    assert_true(cluster_reload(cluster, A));
+}
+
+static void add_c_on(uint8_t node)
+{
+    cluster_write_file(cluster, node, cluster_file(cluster, C));
+    assert_true(cluster_reload(cluster, node));
+}
+
+static void a_changing_node_needs_contact_with_its_former_voters(void **state)
+{
+    (void)state;
+    begin_without_c();
+    start(C);
+    add_c_on(A);
     run(1000);
     assert_true(judge_hears_majority(&judge, A, 0));
     cut(A, B, true);
@@ -340,24 +352,47 @@ static void a_changing_node_needs_contact_with_its_former_voters(void **state)
 static void only_a_started_node_waits_for_its_peers_to_settle(void **state)
 {
     (void)state;
-    begin(VIP_QUORUM);
-    hides = false;
-    const struct cluster_file all = *cluster_file(cluster, A);
-    configure(A, B);
-    configure(B, A);
-    stop(C);
-    run(15000);
-    for (uint8_t node = A; node <= B; node++) {
-        cluster_write_file(cluster, node, &all);
-        assert_true(cluster_reload(cluster, node));
-    }
+    begin_without_c();
+    add_c_on(A);
+    add_c_on(B);
     run(100);                                        /* less than the lease that they wait out */
     assert_true(judge_hears_majority(&judge, A, 0)); /* it is back at its first set */
-    cluster_start(cluster, C);
-    judge_starts(&judge, C);
+    start(C);
     assert_false(judge_hears_majority(&judge, C, 0));
     run(11000);
     assert_true(judge_hears_majority(&judge, C, 0));
+}
+
+static void that_wait_ends_even_if_the_peers_still_report_a_change(void **state)
+{
+    (void)state;
+    begin_without_c();
+    add_c_on(A);
+    add_c_on(B);
+    start(C);
+    assert_false(judge_hears_majority(&judge, C, 0));
+    judge.direct = true;
+    judge.fault_ns = judge.indirect_ns = judge.good_since_ns = now_of(&judge) - MS(21000);
+    assert_true(judge_hears_majority(&judge, C, 0));
+}
+
+static void a_node_that_waited_for_votes_gets_the_time_for_a_claim(void **state)
+{
+    (void)state;
+    begin_without_c();
+    add_c_on(A);
+    add_c_on(B);
+    cluster_refuse(cluster, A, EPERM);
+    cluster_refuse(cluster, B, EPERM);
+    cluster_delete_address(cluster, A, 0);
+    start(C);
+    run(200);
+    const uint64_t disturbed_ns = judge.vips[0].disturbed_ns;
+    assert_false(judge_hears_majority(&judge, C, 0));
+    run(1000);
+    assert_true(judge_hears_majority(&judge, C, 0));
+    assert_true(judge.vips[0].disturbed_ns > disturbed_ns);
+    assert_int_equal(judge.broken, RULE_NONE);
 }
 
 static void a_cut_excuses_a_late_move_only_for_one_link_test(void **state)
@@ -431,6 +466,8 @@ int main(void)
         cmocka_unit_test_teardown(a_shorter_lease_excuses_a_change_of_voters_that_cannot_end, end),
         cmocka_unit_test_teardown(a_changing_node_needs_contact_with_its_former_voters, end),
         cmocka_unit_test_teardown(only_a_started_node_waits_for_its_peers_to_settle, end),
+        cmocka_unit_test_teardown(that_wait_ends_even_if_the_peers_still_report_a_change, end),
+        cmocka_unit_test_teardown(a_node_that_waited_for_votes_gets_the_time_for_a_claim, end),
         cmocka_unit_test_teardown(a_cut_excuses_a_late_move_only_for_one_link_test, end),
         cmocka_unit_test_teardown(a_duplicate_that_never_voted_is_no_excuse, end),
         cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation, end),

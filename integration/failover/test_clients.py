@@ -46,6 +46,23 @@ def test_standby_that_receives_nothing_leaves_the_client_with_the_holder(make_cl
     timing.assert_below(report.outage_ms, 250 + report.stall_ms_max)
 
 
+@pytest.mark.two_holders("a partition")
+@timing.sensitive()
+def test_standby_that_gets_its_link_back_but_no_heartbeats_yields(make_cluster):
+    """At this interval, n1 would yield before the next regular probe of n2."""
+    cluster, client = serving(make_cluster, 2, interval="50ms")
+    cluster.net.isolate("n2")
+    drop(cluster, f'oifname "n2" {HEARTBEATS}')
+    cluster.wait_until(lambda: "n2" in cluster.holders(), "n2 has waited long enough")
+    cluster.quiet(1.3, lambda: "n1" in cluster.holders())
+    cluster.net.set_port("n2", "3")
+    cluster.quiet(3, lambda: "n1" in cluster.holders())
+    assert cluster.holders() == {"n1"}
+    report = client.stop()
+    assert report.answered_by() == ["n1"]
+    timing.assert_below(report.outage_ms, 250 + report.stall_ms_max)
+
+
 @timing.sensitive()
 def test_pauses_in_reception_move_nothing(make_cluster):
     cluster, client = serving(make_cluster, 2)

@@ -341,9 +341,12 @@ static void judge_deaf(struct judge *judge, uint8_t vip)
     /* A node that hears no peer then receives nothing at all, so R78 applies too. */
     const bool is_one_way = !judge->has_neighbours && cluster_node_count(judge->cluster) > 2 &&
                             judge_hears(judge, a, b) != judge_hears(judge, b, a);
+    const uint64_t isolated_ns =
+        longest(judge->vips[vip].isolated_ns[a], judge->vips[vip].isolated_ns[b]);
     uint64_t cut_ns = are_unconfirmed(judge, a, b) ? judge_pair(judge, a, b)->cut_ns : 0;
     if ((judge_hears(judge, a, b) || judge_hears(judge, b, a)) &&
         are_steady(judge, holders, allowed_ns) &&
+        !judge_excuses(judge, EXCUSE_ISOLATED, shortest(isolated_ns, from_ns + allowed_ns)) &&
         !judge_excuses_dual(judge, DUAL_ONE_WAY, as_long_as(is_one_way), from_ns) &&
         !judge_excuses_dual(judge, DUAL_UNCONFIRMED, cut_ns, from_ns) &&
         !judge_excuses_dual(judge, DUAL_DUPLICATE, judge->copy_ended_ns == NEVER ? NEVER : 0,

@@ -389,7 +389,7 @@ static void a_node_that_waited_for_votes_gets_the_time_for_a_claim(void **state)
     run(200);
     const uint64_t disturbed_ns = judge.vips[0].disturbed_ns;
     assert_false(judge_hears_majority(&judge, C, 0));
-    run(1000);
+    run(1000); /* simulated voters wait out only the configured lease */
     assert_true(judge_hears_majority(&judge, C, 0));
     assert_true(judge.vips[0].disturbed_ns > disturbed_ns);
     assert_int_equal(judge.broken, RULE_NONE);

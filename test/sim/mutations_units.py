@@ -556,9 +556,8 @@ UNITS = QUORUM_UNITS | {
             "vip_publish_release(core, vip, node);", "")]},
         "an isolated holder wins by rank": {"core/election/election.c": [(
             "!is_intruder(core, vip, entry)", "0")]},
-        "a lost probe delays the next": {"core/conflicts/linkprobe.c": [(
-            "mono_reached(core->now, overrides->next_probe)",
-            "mono_elapsed(core->now, core->linkprobes[vip].sent) >= HOLDING_SPACING_NS")]},
+        "a holder yields before the link can decide": {"core/holding/split_brain.c": [(
+            "return mono_add(due, meeting_ns(core));", "return due;")]},
         "a dead node still counts as deaf": {"core/holding/split_brain.c": [(
             "members_is_live(core, node) && split_brain_is_deaf", "split_brain_is_deaf")]},
         "the delay runs during the isolation": {"core/holding/vip.c": [(

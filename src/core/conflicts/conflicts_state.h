@@ -46,8 +46,7 @@ struct overrides {
     uint8_t count; /* announcements sent since `since` */
     struct mono since;
     struct mono last;
-    struct mono stalemate;  /* until then, ignore the other holder's frames [SPEC R77] */
-    struct mono next_probe; /* from then on, its frames cause another link probe */
+    struct mono stalemate; /* until then, ignore the other holder's frames [SPEC R77] */
 };
 
 /* Probes of a foreign host, to detect the end of the conflict. */

@@ -201,11 +201,8 @@ static void handle_request(struct core *core, const struct event *event, uint8_t
 
 static bool may_override(const struct core *core, struct overrides *limit)
 {
-    if (mono_elapsed(core->now, limit->since) >= OVERRIDE_WINDOW_NS) {
-        limit->since = core->now;
-        limit->count = 0;
-        limit->last = (struct mono){0};
-    }
+    if (mono_elapsed(core->now, limit->since) >= OVERRIDE_WINDOW_NS)
+        *limit = (struct overrides){.since = core->now, .stalemate = limit->stalemate};
     if (limit->count == OVERRIDES_MAX || mono_elapsed(core->now, limit->last) < OVERRIDE_SPACING_NS)
         return false;
     limit->count++;
@@ -217,22 +214,19 @@ static bool may_override(const struct core *core, struct overrides *limit)
  * If two holders do not hear each other, a link probe decides which one stays [SPEC R77, R78]. */
 void linkprobe_on_frame(struct core *core, uint8_t vip, const uint8_t mac[static 6])
 {
-    struct overrides *overrides = &core->overrides[vip];
+    const struct linkprobe *probe = &core->linkprobes[vip];
     uint8_t node = macs_owner(core, macs_to_number(mac));
     if (node == NODE_NONE || !contends(core, vip))
         return;
     /* The node's announcement may overtake its record that says "holding". */
     bool is_seen = is_seen_holding(core, vip, node) ||
                    (members_in_states(core, vip, IN_STATE(VIP_CLAIMING)) & BIT(node)) != 0;
-    if (!is_seen && mono_before(core->now, overrides->stalemate))
+    if (!is_seen && mono_before(core->now, core->overrides[vip].stalemate))
         return;
-    /* Probes with another cause do not count, because the link may not have worked then. */
-    if (!is_seen && mono_reached(core->now, overrides->next_probe)) {
+    if (!is_seen && mono_elapsed(core->now, probe->sent) >= HOLDING_SPACING_NS)
         linkprobe_send(core, vip, MAC_NONE);
-        overrides->next_probe = mono_add(core->now, HOLDING_SPACING_NS);
-    }
     bool limit = is_seen ? split_brain_is_deaf(core, node) : own_rank(core, vip) != 0;
-    if (limit && may_override(core, overrides))
+    if (limit && may_override(core, &core->overrides[vip]))
         vip_announce_again(core, vip);
 }
 

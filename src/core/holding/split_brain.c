@@ -54,9 +54,9 @@ void split_brain_on_claim(struct core *core, uint8_t vip)
         may_split && hears_nobody(core, vip) ? MONO_NEVER : (struct mono){0};
 }
 
-static struct mono meeting_ends(const struct core *core)
+static uint64_t meeting_ns(const struct core *core)
 {
-    return mono_add(core->now, span_max(MEETING_NS, timing_detection(core->config.interval_ns)));
+    return span_max(MEETING_NS, timing_detection(core->config.interval_ns));
 }
 
 void split_brain_on_packet(struct core *core, uint8_t vip)
@@ -64,7 +64,7 @@ void split_brain_on_packet(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->isolated_until.ns != MONO_NEVER.ns)
         return;
-    arbiter->isolated_until = meeting_ends(core);
+    arbiter->isolated_until = mono_add(core->now, meeting_ns(core));
     arbiter->silent_until = mono_min(arbiter->silent_until, arbiter->isolated_until);
     core->dirty = true;
 }
@@ -111,10 +111,21 @@ static uint64_t serving_holders(const struct core *core, uint8_t vip)
     return ret;
 }
 
+/* A holder that is still isolated may yet yield to a reply on the link. Until its isolation ends it
+ * would not announce the VIP either, so a release would leave the clients unserved [SPEC R68]. */
+struct mono split_brain_yields_at(const struct core *core, uint8_t vip)
+{
+    const struct mono due = mono_add(core->arbiters[vip].deaf_since, 4 * core->config.interval_ns);
+    EACH_BIT (node, serving_holders(core, vip))
+        if (!entry_has_contact(members_entry(core, node, vip), CONTACT_ISOLATED))
+            return due;
+    return mono_add(due, meeting_ns(core));
+}
+
 /*
- * Releases the VIP if a lower-ranked holder has not yielded within four intervals, because that
- * holder evidently does not hear this node. This node then does not preempt until that holder
- * reports that it hears this node [SPEC R68].
+ * Releases the VIP if a lower-ranked holder has not yielded in time, because that holder evidently
+ * does not hear this node. This node then does not preempt until that holder reports that it hears
+ * this node [SPEC R68].
  */
 void split_brain_judge_deafness(struct core *core, uint8_t vip)
 {
@@ -132,7 +143,7 @@ void split_brain_judge_deafness(struct core *core, uint8_t vip)
         return;
     }
     arbiter->deaf_since = mono_min(arbiter->deaf_since, core->now);
-    if (mono_reached(core->now, mono_add(arbiter->deaf_since, 4 * core->config.interval_ns))) {
+    if (mono_reached(core->now, split_brain_yields_at(core, vip))) {
         arbiter->deaf = is_unaware;
         vip_release(core, vip, NODE_NONE, REASON_NOT_HEARD);
     }

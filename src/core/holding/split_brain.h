@@ -19,6 +19,8 @@ uint8_t split_brain_winner(const struct core *core, uint8_t vip);
 bool split_brain_is_deaf(const struct core *core, uint8_t node);
 void split_brain_forget(struct core *core, uint8_t node);
 void split_brain_handle_gap(struct core *core, uint8_t node, uint64_t missed);
+/* Returns when this node releases the VIP to a second holder that has not yielded. */
+struct mono split_brain_yields_at(const struct core *core, uint8_t vip);
 void split_brain_judge_deafness(struct core *core, uint8_t vip);
 /* Returns the other live peers that claim or hold a VIP that `node` claims or holds. */
 uint64_t split_brain_contenders(const struct core *core, uint8_t node);

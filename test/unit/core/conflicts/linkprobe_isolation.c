@@ -79,19 +79,27 @@ static void test_a_node_that_started_alone_has_served_once_its_link_replies(void
     cluster_free(cluster);
 }
 
+/* Returns a pair in which B serves, and A has taken the VIP behind a blocked port. */
+static struct cluster *cut_off_a(bool is_alone, uint64_t blocked_ns)
+{
+    struct cluster_config config = ranked(1);
+    config.node_count = 2;
+    config.preempt = false;
+    config.has_no_neighbours = is_alone;
+    struct cluster *cluster = start_without_a(&config);
+    cluster_start(cluster, A);
+    settle(cluster);
+    cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, true);
+    cluster_run(cluster, blocked_ns);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A) | BIT(B));
+    return cluster;
+}
+
 static void test_a_standby_that_was_cut_off_gives_the_vip_back(void **state)
 {
     (void)state;
     for (int is_alone = 0; is_alone <= 1; is_alone++) {
-        struct cluster_config config = ranked(1);
-        config.node_count = 2;
-        config.preempt = false;
-        config.has_no_neighbours = is_alone;
-        struct cluster *cluster = start_without_a(&config);
-        cluster_start(cluster, A);
-        settle(cluster);
-        cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, true);
-        cluster_run(cluster, MS(10000));
+        struct cluster *cluster = cut_off_a(is_alone, MS(10000));
         cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
         assert_b_serves_for(cluster, MS(6000));
         cluster_free(cluster);
@@ -102,21 +110,30 @@ static void test_a_standby_that_was_cut_off_gives_the_vip_back(void **state)
 static void test_a_standby_that_was_cut_off_yields_without_a_heartbeat(void **state)
 {
     (void)state;
-    for (uint64_t blocked_ns = MS(5000); blocked_ns < MS(7000); blocked_ns += MS(70)) {
-        struct cluster_config config = ranked(1);
-        config.node_count = 2;
-        config.preempt = false;
-        struct cluster *cluster = start_without_a(&config);
-        cluster_start(cluster, A);
-        settle(cluster);
-        cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, true);
-        cluster_run(cluster, blocked_ns);
-        assert_int_equal(cluster_holders(cluster, 0), BIT(A) | BIT(B));
-        cluster_cut_beats(cluster, B, A);
-        cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
-        assert_b_serves_for(cluster, MS(6000));
-        cluster_free(cluster);
+    for (int is_alone = 0; is_alone <= 1; is_alone++) {
+        for (uint64_t blocked_ns = MS(5000); blocked_ns < MS(6000); blocked_ns += MS(70)) {
+            struct cluster *cluster = cut_off_a(is_alone, blocked_ns);
+            cluster_cut_beats(cluster, B, A);
+            cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
+            cluster_mark(cluster);
+            assert_b_serves_for(cluster, MS(6000));
+            assert_int_equal(cluster_unserved_ns(cluster, 0), 0);
+            cluster_free(cluster);
+        }
     }
+}
+
+static void test_a_holder_waits_for_an_isolated_one_only_for_a_while(void **state)
+{
+    (void)state;
+    struct cluster *cluster = cut_off_a(true, MS(5000));
+    cluster_cut(cluster, B, A, true);
+    cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
+    cluster_run(cluster, MS(3300));
+    assert_true(cluster_has_address(cluster, B, 0));
+    cluster_run(cluster, MS(1200));
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+    cluster_free(cluster);
 }
 
 /* B was deaf when A last heard it. It has recovered since, and takes over from C. Only its
@@ -260,6 +277,7 @@ int main(void)
         cmocka_unit_test(test_a_node_that_started_alone_has_served_once_its_link_replies),
         cmocka_unit_test(test_a_standby_that_was_cut_off_gives_the_vip_back),
         cmocka_unit_test(test_a_standby_that_was_cut_off_yields_without_a_heartbeat),
+        cmocka_unit_test(test_a_holder_waits_for_an_isolated_one_only_for_a_while),
         cmocka_unit_test(test_an_old_report_of_deafness_does_not_make_an_isolated_holder_announce),
         cmocka_unit_test(test_with_spread_the_node_returns_with_its_own_vips),
         cmocka_unit_test(test_the_winner_learns_of_a_split_brain_that_the_link_resolved),

@@ -53,6 +53,8 @@ class Controller:
     def __init__(self, version, directory):
         self.directory = directory
         self.chroot = None
+        # Below a test's directory, the path of an ssh socket could exceed the kernel's limit.
+        self.sockets = pathlib.Path(tempfile.mkdtemp(prefix="vg-ssh-"))
         # By default, ansible polls for results every millisecond.
         (directory / ".ansible.cfg").write_text("[defaults]\ninternal_poll_interval = 0.01\n")
         if VERSIONS[version] != roots.SUITE:
@@ -60,6 +62,7 @@ class Controller:
             self.chroot = chroot.Chroot(root)
             self.share(paths.ROOT)
             self.share(directory)
+            self.share(self.sockets)
 
     def share(self, directory):
         """That it can read there what is here."""
@@ -75,7 +78,8 @@ class Controller:
             timeout=PLAY_SECONDS, check=False,
             env={**os.environ, "HOME": str(self.directory), "LC_ALL": "C.UTF-8",
                  "ANSIBLE_NOCOLOR": "1", "ANSIBLE_HOST_KEY_CHECKING": "False",
-                 "ANSIBLE_PIPELINING": "True", "ANSIBLE_FORKS": "8"})
+                 "ANSIBLE_PIPELINING": "True", "ANSIBLE_FORKS": "8",
+                 "ANSIBLE_SSH_CONTROL_PATH_DIR": str(self.sockets)})
 
     def run_tasks(self, name, variables, *arguments):
         """One file of tasks of the role, with this machine for its only host."""
@@ -93,6 +97,7 @@ class Controller:
     def close(self):
         if self.chroot is not None:
             self.chroot.close()
+        shutil.rmtree(self.sockets, ignore_errors=True)
 
 
 class Host(systemd.Machine):

@@ -66,6 +66,9 @@ def test_isolated_holder_is_replaced_and_holds_again_after_the_heal(three):
 
 @pytest.mark.two_holders("a partition")
 def test_one_way_cut_between_two_nodes_leaves_the_one_holder_that_the_other_hears(two):
+    # Without ARP replies, n2's kernel would stop sending after 8 s, and the cut would be complete.
+    first = two.net.hosts["n1"]
+    two.net.hosts["n2"].ns.ip(f"neigh replace {first.v4} lladdr {first.mac} dev eth0 nud permanent")
     two.net.cut("n1", "n2", both=False)  # n2 no longer hears n1, but n1 hears n2
     two.wait_until(lambda: "n2" in two.holders(), "n2 claims")
     two.wait_holder("n2")

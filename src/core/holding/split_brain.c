@@ -112,7 +112,7 @@ static uint64_t serving_holders(const struct core *core, uint8_t vip)
 }
 
 /* A holder that is still isolated may yet yield to a reply on the link. Until its isolation ends it
- * may not announce the VIP again, so a release could leave the clients unserved [SPEC R68]. */
+ * might not announce the VIP again, so a release could leave the clients unserved [SPEC R68]. */
 struct mono split_brain_yields_at(const struct core *core, uint8_t vip)
 {
     const struct mono due = mono_add(core->arbiters[vip].deaf_since, 4 * core->config.interval_ns);

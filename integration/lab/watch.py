@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Who holds an address, as the kernels say: never as the daemons say."""
 import collections
-import itertools
 import subprocess
 import threading
 import time
@@ -30,7 +29,7 @@ class Event:
 
 
 class Watch:
-    """Follows the addresses of all hosts through netlink, with times of one clock."""
+    """Follows the addresses of all hosts through netlink, in the order of their changes."""
 
     def __init__(self, network):
         names = {host.ns.name: name for name, host in network.hosts.items()}
@@ -124,18 +123,15 @@ class Watch:
         events = self.snapshot()
         vips = {event.address for event in events if event.is_ours()}
         holders, since_ns = collections.defaultdict(set), {}
-        # Events of one time have no order, so only their result counts.
-        for at_ns, together in itertools.groupby(events, lambda event: event.at_ns):
-            changed = set()
-            for event in together:
-                hosts = holders[event.address]
-                (hosts.add if event.added else hosts.discard)(event.host)
-                changed.add(event.address)
-            for address in changed & vips:
-                if len(holders[address]) > 1:
-                    since_ns.setdefault(address, at_ns)
-                elif address in since_ns:
-                    yield audit.Overlap(address, since_ns.pop(address), at_ns)
+        for event in events:
+            if event.address not in vips:
+                continue
+            hosts = holders[event.address]
+            (hosts.add if event.added else hosts.discard)(event.host)
+            if len(hosts) > 1:
+                since_ns.setdefault(event.address, event.at_ns)
+            elif event.address in since_ns:
+                yield audit.Overlap(event.address, since_ns.pop(event.address), event.at_ns)
         for address, start_ns in since_ns.items():
             yield audit.Overlap(address, start_ns, None, self.is_unhealed(address))
 

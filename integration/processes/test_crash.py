@@ -97,7 +97,8 @@ def test_addresses_of_all_vips_go_before_the_will(make_cluster):
     safety.require(sum(cluster.dual_ms(address) for address in many) == 0)
     gone_ns = max(cluster.watch.intervals(address)["n1"][-1][1] for address in many)
     taken_ns = min(cluster.watch.intervals(address)["n2"][0][0] for address in many)
-    safety.require(gone_ns < taken_ns)
+    safety.require(gone_ns < taken_ns,
+                   f"n2 added an address {(gone_ns - taken_ns) / 1e6} ms before n1 had removed all")
     assert node_events(cluster["n2"], "n1")[-1][0] == "left"
 
 

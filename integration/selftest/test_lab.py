@@ -3,6 +3,7 @@
 import contextlib
 import mmap
 import os
+import signal
 import subprocess
 import time
 import types
@@ -57,10 +58,10 @@ def test_a_namespace_inherits_no_setting_of_the_host(monkeypatch):
         assert set(net.hosts["n1"].ns.run("cat", *files).split()) == {"0"}
 
 
-def wait_holders(watched, names):
+def wait_holders(watched, names, address=ADDRESS):
     deadline = time.monotonic() + 5
-    while watched.holders(ADDRESS) != names:
-        assert time.monotonic() < deadline, watched.holders(ADDRESS)
+    while watched.holders(address) != names:
+        assert time.monotonic() < deadline, watched.holders(address)
         watched.wait(0.05)
 
 
@@ -126,6 +127,46 @@ def test_only_a_failure_beside_a_stall_of_the_machine_is_run_again(results, stal
     assert reports[1].failed == (results[runs - 1] == "f")
     assert len(left) == len(results) - runs
     assert notes == ["the machine stalled for 500 ms: it moved"] * (runs - 1)
+
+
+@contextlib.contextmanager
+def stalled(watched):
+    watched.process.send_signal(signal.SIGSTOP)
+    os.waitid(os.P_PID, watched.process.pid, os.WSTOPPED)
+    try:
+        yield
+    finally:
+        watched.process.send_signal(signal.SIGCONT)
+
+
+@pytest.mark.parametrize("first,second", [("n1", "n2"), ("n2", "n1")])
+def test_stalled_watch_keeps_the_order_of_a_handover(lab, watched, first, second):
+    many = [f"10.77.1.{number}" for number in range(1, 100)] + [ADDRESS]
+
+    def change(name, verb):
+        lab.hosts[name].ns.ip(*(f"addr {verb} {address}/32 dev eth0" for address in many))
+
+    change(first, "add")
+    wait_holders(watched, {first})
+    with stalled(watched):
+        change(first, "del")
+        change(second, "add")
+    wait_holders(watched, {second})
+    gone_ns = max(watched.intervals(address)[first][0][1] for address in many)
+    taken_ns = min(watched.intervals(address)[second][0][0] for address in many)
+    assert gone_ns < taken_ns
+
+
+@pytest.mark.parametrize("first,second", [("n1", "n2"), ("n2", "n1")])
+def test_stalled_watch_does_not_miss_two_holders(lab, watched, first, second):
+    last = "10.77.0.101"  # shows that the watch has caught up
+    with stalled(watched):
+        add(lab, first)
+        add(lab, second)
+        remove(lab, first)
+        add(lab, second, last)
+    wait_holders(watched, {second}, last)
+    assert watched.dual_ms(ADDRESS) > 0
 
 
 def test_watch_sees_an_address_that_was_there_before_it(lab):

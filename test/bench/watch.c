@@ -7,16 +7,16 @@
  *   NANOSECONDS NAME add|del ADDRESS/PREFIX valid=SECONDS scope=N proto=N
  *
  * Addresses of the loopback interface and parked ones are left out: nobody reaches them there.
- * Nanoseconds are CLOCK_MONOTONIC when the kernel's event was seen. valid=-1 is for ever. One
- * process with one socket per namespace: times of different namespaces compare. What was seen at
- * one look has one time, because nobody knows its order: a witness that was late must not see two
- * holders where there was a handover. Ends when its standard input does.
+ * Nanoseconds are CLOCK_MONOTONIC when the kernel's event was read. valid=-1 is for ever. The
+ * events of all namespaces arrive on one socket, so a stall of this program delays them but cannot
+ * change their order. Ends when its standard input does.
  */
 #include "probe.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/if_addr.h>
+#include <linux/net_namespace.h>
 #include <linux/rtnetlink.h>
 #include <netlink/msg.h>
 #include <netlink/netlink.h>
@@ -27,40 +27,72 @@
 #include <string.h>
 #include <unistd.h>
 
-#define NAMESPACES_MAX 70
 #define SOCKET_BYTES   (16 * 1024 * 1024)
 #define READ_BYTES     (256 * 1024)
 #define REALTIME_PRIO  11
-#define READS_MAX      64 /* of one namespace at one look */
 #define VALID_FOREVER  UINT32_MAX
 #define LOOPBACK_INDEX 1
 #define PARKED_LABEL   "vipgossip"
 
-static int fail(const char *what, const char *name)
+static _Noreturn void fail(const char *what, const char *name)
 {
     (void)fprintf(stderr, "vg-watch: %s: %s: %s\n", name, what, strerror(errno));
     exit(1);
 }
 
-/* A netlink socket stays in the namespace in which it was made, wherever the process goes next. */
-static int open_socket(const char *name)
+static int open_namespace(const char *name)
 {
-    struct sockaddr_nl local = {.nl_family = AF_NETLINK,
-                                .nl_groups = RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR};
-    const int bytes = SOCKET_BYTES;
     char path[300];
-    int namespace_fd;
-    int fd;
 
     (void)snprintf(path, sizeof path, "/run/netns/%s", name);
-    namespace_fd = open(path, O_RDONLY | O_CLOEXEC);
-    if (namespace_fd < 0 || setns(namespace_fd, CLONE_NEWNET) < 0) {
-        return fail("enter", name);
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        fail("open", name);
     }
-    (void)close(namespace_fd);
-    fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
-    if (fd < 0 || bind(fd, (const struct sockaddr *)&local, sizeof local) < 0) {
-        return fail("netlink", name);
+    return fd;
+}
+
+/* Makes the namespace known to the current one under `id`. It stays open, so that it outlives its
+ * name. */
+static void assign_id(const char *name, int id)
+{
+    struct nl_sock *socket = nl_socket_alloc();
+    struct nl_msg *request = nlmsg_alloc_simple(RTM_NEWNSID, 0);
+    struct rtgenmsg family = {.rtgen_family = AF_UNSPEC};
+
+    if (socket == NULL || request == NULL || nl_connect(socket, NETLINK_ROUTE) < 0 ||
+        nlmsg_append(request, &family, sizeof family, NLMSG_ALIGNTO) < 0 ||
+        nla_put_u32(request, NETNSA_FD, (uint32_t)open_namespace(name)) < 0 ||
+        nla_put_s32(request, NETNSA_NSID, id) < 0) {
+        fail("netlink", name);
+    }
+    const int error = nl_send_sync(socket, request); /* frees the request */
+    if (error < 0) {
+        (void)fprintf(stderr, "vg-watch: %s: assign an id: %s\n", name, nl_geterror(error));
+        exit(1);
+    }
+    nl_socket_free(socket);
+}
+
+/* Returns a socket that receives the events of all these namespaces, each with its index in `names`
+ * as the id. The socket gets a namespace of its own, in which no other has an id. */
+static int subscribe(char *const *names, int count)
+{
+    const struct sockaddr_nl local = {.nl_family = AF_NETLINK,
+                                      .nl_groups = RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR};
+    const int bytes = SOCKET_BYTES;
+    const int on = 1;
+
+    if (unshare(CLONE_NEWNET) < 0) {
+        fail("unshare", "events");
+    }
+    for (int i = 0; i < count; i++) {
+        assign_id(names[i], i);
+    }
+    const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+    if (fd < 0 || bind(fd, (const struct sockaddr *)&local, sizeof local) < 0 ||
+        setsockopt(fd, SOL_NETLINK, NETLINK_LISTEN_ALL_NSID, &on, sizeof on) < 0) {
+        fail("netlink", "events");
     }
     if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof bytes) < 0) {
         (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof bytes); /* in a user namespace */
@@ -104,32 +136,45 @@ static void print_address(int64_t at_ns, const char *name, const struct nlmsghdr
                  attributes[IFA_PROTO] != NULL ? nla_get_u8(attributes[IFA_PROTO]) : 0U);
 }
 
-/* Reads one datagram of events. 1 when it ended a dump, 0 when not, -1 when there was none. */
-static int read_events(int fd, const char *name, int64_t at_ns)
+/* Reads and prints one datagram. Its namespace is the entry of `names` that its id selects, or the
+ * first if it has no id. Returns 1 if it ended a dump, 0 if not, and -1 if there was none. */
+static int read_datagram(int fd, char *const *names)
 {
     static _Alignas(struct nlmsghdr) char buffer[READ_BYTES];
-    ssize_t length = recv(fd, buffer, sizeof buffer, MSG_DONTWAIT);
+    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
+    struct iovec part = {.iov_base = buffer, .iov_len = sizeof buffer};
+    struct msghdr datagram = {.msg_iov = &part,
+                              .msg_iovlen = 1,
+                              .msg_control = control,
+                              .msg_controllen = sizeof control};
+    const ssize_t length = recvmsg(fd, &datagram, MSG_DONTWAIT);
+    const int64_t at_ns = probe_now_ns();
     const struct nlmsghdr *header = (const void *)buffer;
+    int id = 0;
     int done = 0;
 
     if (length < 0) {
         if (errno == ENOBUFS) {
-            (void)fail("events were lost", name);
+            fail("some were lost", "events");
         }
         return -1;
+    }
+    if (CMSG_FIRSTHDR(&datagram) != NULL) {
+        memcpy(&id, CMSG_DATA(CMSG_FIRSTHDR(&datagram)), sizeof id);
     }
     for (int left = (int)length; nlmsg_ok(header, left);
          header = nlmsg_next((struct nlmsghdr *)(uintptr_t)header, &left)) {
         if (header->nlmsg_type == NLMSG_DONE) {
             done = 1;
         } else if (header->nlmsg_type == RTM_NEWADDR || header->nlmsg_type == RTM_DELADDR) {
-            print_address(at_ns, name, header);
+            print_address(at_ns, names[id], header);
         }
     }
     return done;
 }
 
-static void dump(int fd, const char *name)
+/* Enters the namespace and prints the addresses that it has now. */
+static void dump(char *name)
 {
     struct {
         struct nlmsghdr header;
@@ -137,43 +182,48 @@ static void dump(int fd, const char *name)
     } request = {.header = {.nlmsg_len = sizeof request,
                             .nlmsg_type = RTM_GETADDR,
                             .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP}};
+    const int namespace_fd = open_namespace(name);
+
+    if (setns(namespace_fd, CLONE_NEWNET) < 0) {
+        fail("enter", name);
+    }
+    (void)close(namespace_fd);
+
+    const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
     struct pollfd poll_fd = {.fd = fd, .events = POLLIN};
     int done = 0;
 
-    if (send(fd, &request, sizeof request, 0) < 0) {
-        (void)fail("dump", name);
+    if (fd < 0 || send(fd, &request, sizeof request, 0) < 0) {
+        fail("dump", name);
     }
     while (done != 1 && poll(&poll_fd, 1, 2000) == 1) {
-        done = read_events(fd, name, probe_now_ns());
+        done = read_datagram(fd, &name);
     }
+    (void)close(fd);
 }
 
 int main(int argc, char **argv)
 {
-    static struct pollfd fds[NAMESPACES_MAX + 1];
     const struct sched_param priority = {.sched_priority = REALTIME_PRIO};
-    int count = argc - 1;
+    char *const *names = argv + 1;
+    const int count = argc - 1;
 
-    if (count < 1 || count > NAMESPACES_MAX) {
+    if (count < 1) {
         (void)fprintf(stderr, "usage: vg-watch NAMESPACE...\n");
         return 2;
     }
     (void)sched_setscheduler(0, SCHED_RR, &priority);
+
+    const int fd = subscribe(names, count);
+    struct pollfd fds[] = {{.fd = fd, .events = POLLIN}, {.fd = STDIN_FILENO, .events = POLLIN}};
+
     for (int i = 0; i < count; i++) {
-        fds[i] = (struct pollfd){.fd = open_socket(argv[i + 1]), .events = POLLIN};
-        dump(fds[i].fd, argv[i + 1]);
+        dump(names[i]);
     }
-    fds[count] = (struct pollfd){.fd = STDIN_FILENO, .events = POLLIN};
     (void)printf("ready\n");
     (void)fflush(stdout);
-    while (poll(fds, (nfds_t)count + 1, -1) > 0 && fds[count].revents == 0) {
-        int64_t at_ns = probe_now_ns();
-
-        for (int i = 0; i < count; i++) {
-            for (int n = 0; n < READS_MAX && fds[i].revents != 0 &&
-                            read_events(fds[i].fd, argv[i + 1], at_ns) >= 0;
-                 n++) {
-            }
+    while (poll(fds, 2, -1) > 0 && fds[1].revents == 0) {
+        while (read_datagram(fd, names) >= 0) {
         }
         (void)fflush(stdout);
     }

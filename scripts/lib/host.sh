@@ -26,12 +26,15 @@ reset_environment() {
 }
 
 # try_namespaces [UNSHARE-OPTION]...: does what integration/lab needs for a host, and leaves nothing
-# behind. Before iproute2 is installed, it tries the rest.
+# behind. Before iproute2 is installed, it tries the rest. vg-watch needs capability 11 to follow
+# several namespaces, and a container lacks it unless it is privileged.
 try_namespaces() {
     env LC_ALL=C unshare "$@" --net --mount sh -ec '
         mount -t tmpfs tmpfs /run
         [ -d /proc/sys/net/ipv6 ] || { echo "the kernel has no IPv6"; exit 1; }
         echo 0 >/proc/sys/net/ipv6/conf/default/disable_ipv6
+        capabilities=$(sed -n "s/^CapEff:\s*/0x/p" /proc/self/status)
+        [ $((capabilities >> 11 & 1)) -eq 1 ] || { echo "CAP_NET_BROADCAST is missing"; exit 1; }
         command -v ip >/dev/null || exit 0
         ip netns add host
         ip -n host link add br0 type bridge

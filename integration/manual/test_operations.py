@@ -242,9 +242,11 @@ def test_a_reloaded_interval_gives_the_failover_time_of_the_table(three, interva
         node.write_config({**three.config, "interval": interval})
         assert node.tool("reload").returncode == 0
     three.quiet(3, lambda: three.holders() == {"n1"})
+    before_ns = time.monotonic_ns()
     three["n1"].host.ns.ip("link set eth0 down")
-    cut_ns = time.monotonic_ns()
+    after_ns = time.monotonic_ns()
     three.wait_until(lambda: three.holders() - {"n1"}, "another node holds the VIP")
-    taken_ms = (max(one.at_ns for one in three.watch.of(lab.VIP) if one.added) - cut_ns) / 1e6
+    taken_ns = max(one.at_ns for one in three.watch.of(lab.VIP) if one.added)
     earliest_ms = milliseconds(dead) - milliseconds(interval)
-    assert earliest_ms - lab.STALL_MS < taken_ms < milliseconds(dead) + lab.STALL_MS
+    assert (taken_ns - before_ns) / 1e6 > earliest_ms - lab.STALL_MS
+    assert (taken_ns - after_ns) / 1e6 < milliseconds(dead) + lab.STALL_MS

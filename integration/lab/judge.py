@@ -101,7 +101,7 @@ class Judge:
         edges = []
         for host, own in self.cluster.watch.intervals(address).items():
             for start, end in own:
-                if start < end:  # added and removed in one breath is seen as one moment
+                if start < end:  # an empty span would sort its end first, and never close
                     edges += [(start, 1, host), (end, 0, host)]
         edges.sort()
         holders = set()

@@ -42,9 +42,12 @@ class Watch:
             if line == "ready\n":
                 break
             self.events.append(Event(line, names))
+        else:
+            raise RuntimeError(f"vg-watch did not start; it exited with code {self.process.wait()}")
         self.thread = threading.Thread(target=self.follow, args=(names,), daemon=True)
         self.thread.start()
         audit.enroll(self.overlaps)
+        audit.enroll(self.crashes)
 
     def follow(self, names):
         for line in self.process.stdout:
@@ -54,9 +57,15 @@ class Watch:
 
     def close(self):
         audit.release(self.overlaps)
+        audit.release(self.crashes)
         self.process.stdin.close()
         self.process.wait(5)
         self.thread.join(5)
+
+    def crashes(self):
+        """Without vg-watch, every test would find that no address had two holders."""
+        if self.process.poll() is not None:
+            yield audit.Crash(f"vg-watch exited with code {self.process.returncode}")
 
     def wait(self, seconds):
         """Until something changed, or so long."""

@@ -169,6 +169,18 @@ def test_stalled_watch_does_not_miss_two_holders(lab, watched, first, second):
     assert watched.dual_ms(ADDRESS) > 0
 
 
+def test_watch_outlives_every_process_of_the_hosts(lab, watched):
+    netns.empty(*(host.ns.name for host in lab.hosts.values()))
+    add(lab, "n1")
+    wait_holders(watched, {"n1"})
+
+
+def test_watch_that_cannot_start_is_an_error(lab):
+    lab.close()
+    with pytest.raises(RuntimeError, match="vg-watch did not start"):
+        watch.Watch(lab)
+
+
 def test_watch_sees_an_address_that_was_there_before_it(lab):
     add(lab, "n2")
     one = watch.Watch(lab)

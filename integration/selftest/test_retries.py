@@ -215,6 +215,10 @@ def test_stalled_holder(first, pair, mode):
 @pytest.mark.parametrize("name", ["SIGSEGV", "SIGABRT"])
 def test_crash(pair, name):
     os.kill(pair["n1"].pid_of("checker"), signal.Signals[name])
+
+def test_dead_watch(pair):
+    pair.watch.process.kill()
+    pair.watch.process.wait()
 '''
 WAITS = '''
 @pytest.fixture(params=["before", "during"])
@@ -303,7 +307,7 @@ def test_a_test_may_have_only_the_crash_or_the_two_holders_that_it_declares(tmp_
     assert names(lines, "FAILED") == {
         "test_undeclared", "test_stalled_holder[quorum]", "test_crash[SIGABRT]",
         "test_declared_in_quorum[none]", "test_declared_in_quorum[unlisted]",
-        "test_two_at_the_end[healed]"}, output
+        "test_two_at_the_end[healed]", "test_dead_watch"}, output
 
 
 def test_the_manual_states_each_cause_of_two_holders_in_mode_quorum():

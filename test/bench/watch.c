@@ -18,6 +18,7 @@
 #include <linux/if_addr.h>
 #include <linux/net_namespace.h>
 #include <linux/rtnetlink.h>
+#include <linux/sockios.h>
 #include <netlink/msg.h>
 #include <netlink/netlink.h>
 #include <poll.h>
@@ -25,6 +26,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #define SOCKET_BYTES   (16 * 1024 * 1024)
@@ -219,6 +221,10 @@ int main(int argc, char **argv)
 
     for (int i = 0; i < count; i++) {
         dump(names[i]);
+    }
+    /* A test may kill every process of a host, so this one returns to the socket's namespace. */
+    if (setns(ioctl(fd, SIOCGSKNS), CLONE_NEWNET) < 0) {
+        fail("enter", "events");
     }
     (void)printf("ready\n");
     (void)fflush(stdout);

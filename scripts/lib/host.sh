@@ -28,6 +28,7 @@ reset_environment() {
 # try_namespaces [UNSHARE-OPTION]...: does what integration/lab needs for a host, and leaves nothing
 # behind. Before iproute2 is installed, it tries the rest. vg-watch needs capability 11 to follow
 # several namespaces, and a container lacks it unless it is privileged.
+# shellcheck disable=SC2016 # the inner shell expands it
 try_namespaces() {
     env LC_ALL=C unshare "$@" --net --mount sh -ec '
         mount -t tmpfs tmpfs /run

@@ -35,6 +35,7 @@
 #define VALID_FOREVER  UINT32_MAX
 #define LOOPBACK_INDEX 1
 #define PARKED_LABEL   "vipgossip"
+#define ALL_NAMESPACES "all namespaces" /* in an error that concerns no single one */
 
 static _Noreturn void fail(const char *what, const char *name)
 {
@@ -54,8 +55,8 @@ static int open_namespace(const char *name)
     return fd;
 }
 
-/* Makes the namespace known to the current one under `id`. It stays open, so that it outlives its
- * name. */
+/* Gives the named namespace an id in the current one. Its descriptor is never closed, so the
+ * namespace survives `ip netns del`. */
 static void assign_id(const char *name, int id)
 {
     struct nl_sock *socket = nl_socket_alloc();
@@ -77,7 +78,7 @@ static void assign_id(const char *name, int id)
 }
 
 /* Returns a socket that receives the events of all these namespaces, each with its index in `names`
- * as the id. The socket gets a namespace of its own, in which no other has an id. */
+ * as the id. The socket gets a new namespace, so that no other namespace has an id there. */
 static int subscribe(char *const *names, int count)
 {
     const struct sockaddr_nl local = {.nl_family = AF_NETLINK,
@@ -86,7 +87,7 @@ static int subscribe(char *const *names, int count)
     const int on = 1;
 
     if (unshare(CLONE_NEWNET) < 0) {
-        fail("unshare", "events");
+        fail("unshare", ALL_NAMESPACES);
     }
     for (int i = 0; i < count; i++) {
         assign_id(names[i], i);
@@ -94,7 +95,7 @@ static int subscribe(char *const *names, int count)
     const int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
     if (fd < 0 || bind(fd, (const struct sockaddr *)&local, sizeof local) < 0 ||
         setsockopt(fd, SOL_NETLINK, NETLINK_LISTEN_ALL_NSID, &on, sizeof on) < 0) {
-        fail("netlink", "events");
+        fail("subscribe", ALL_NAMESPACES);
     }
     if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof bytes) < 0) {
         (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof bytes); /* in a user namespace */
@@ -157,7 +158,7 @@ static int read_datagram(int fd, char *const *names)
 
     if (length < 0) {
         if (errno == ENOBUFS) {
-            fail("some were lost", "events");
+            fail("events were lost", ALL_NAMESPACES);
         }
         return -1;
     }
@@ -222,9 +223,9 @@ int main(int argc, char **argv)
     for (int i = 0; i < count; i++) {
         dump(names[i]);
     }
-    /* A test may kill every process of a host, so this one returns to the socket's namespace. */
+    /* Leave the last host's namespace, because a test may kill every process in it. */
     if (setns(ioctl(fd, SIOCGSKNS), CLONE_NEWNET) < 0) {
-        fail("enter", "events");
+        fail("leave", ALL_NAMESPACES);
     }
     (void)printf("ready\n");
     (void)fflush(stdout);

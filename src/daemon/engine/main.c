@@ -64,8 +64,18 @@ static struct ipc_setup *read_setup(void)
 
 int main(void)
 {
-    struct engine_descriptors descriptors = {
-        IPC_FD_KEEPER, IPC_FD_CONTROL, IPC_FD_DEADLINE, IPC_FD_ALIVE, -1, -1, -1, -1, -1, -1, -1};
+    struct engine_descriptors descriptors = {IPC_FD_KEEPER,
+                                             IPC_FD_CONTROL,
+                                             IPC_FD_DEADLINE,
+                                             IPC_FD_ALIVE,
+                                             -1,
+                                             -1,
+                                             -1,
+                                             -1,
+                                             -1,
+                                             -1,
+                                             -1,
+                                             -1};
 
     log_open("vipgossip-engine", LOG_LEVEL_INFO);
     log_open_journal(LOG_JOURNAL_SOCKET);
@@ -87,6 +97,7 @@ int main(void)
         descriptors.parent = IPC_FD_PARENT;
         descriptors.own_alive = IPC_FD_OWN_ALIVE;
         descriptors.webhook = IPC_FD_WEBHOOK;
+        descriptors.checker_alive = IPC_FD_CHECKER_ALIVE;
     }
     const int exit_code = engine_run(setup, &descriptors);
     free(setup);

@@ -179,6 +179,7 @@ static _Noreturn void exec_engine(struct parent *parent, const char *path)
         AT(IPC_FD_PARENT) = child->fd,
         AT(IPC_FD_OWN_ALIVE) = child->alive_fd,
         AT(IPC_FD_WEBHOOK) = parent->channels[CHANNEL_ENGINE_WEBHOOK][0],
+        AT(IPC_FD_CHECKER_ALIVE) = parent->children[CHILD_CHECKER].alive_fd,
     };
     const size_t count = waits ? IPC_FD_EVENTS - LAUNCH_FD_FIRST : ARRAY_SIZE(fds);
 

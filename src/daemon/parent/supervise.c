@@ -11,6 +11,7 @@
 
 #include "common/clock.h"
 #include "conf/pause.h"
+#include "ipc/alive.h"
 #include "ipc/ipc.h"
 #include "ipc/webhook.h"
 #include "keeper/process.h"
@@ -22,10 +23,6 @@
 #include <stdio.h>
 #include <sys/signalfd.h>
 #include <unistd.h>
-
-/* A child is frozen if its watchdog timer is found expired this many times, a second apart, beyond
- * a tolerated pause. */
-#define FROZEN_CHECKS 8
 
 /* TimeoutStopSec of vipgossipd.service. */
 #define UNIT_STOP_NS (15 * NS_PER_S)
@@ -231,7 +228,8 @@ static void kill_if_frozen(struct parent *parent, enum child_id id)
     if (id == CHILD_KEEPER && clock_now_ns() >= parent->stop_end_ns) {
         log_error("%s did not stop in time; killing it", child->name);
         child_kill(child);
-    } else if (child->overdue >= FROZEN_CHECKS + conf_pause_tolerance_s(&parent->setup->conf) &&
+    } else if (child->overdue >=
+                   IPC_ALIVE_FROZEN_CHECKS + conf_pause_tolerance_s(&parent->setup->conf) &&
                (id != CHILD_KEEPER || !child_is_running(&parent->children[CHILD_ENGINE]))) {
         log_error("%s is frozen; killing it", child->name);
         child_kill(child);

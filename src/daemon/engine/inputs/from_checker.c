@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "common/name.h"
+#include "conf/pause.h"
+#include "log/log.h"
 
 /* Finds the check that a message refers to. Returns false if a reload has since replaced it. */
 static bool find_check(const struct engine *engine, const char *name, uint32_t generation,
@@ -101,4 +103,39 @@ void from_checker_lose_swarm(struct engine *engine)
         engine->inputs.swarm = (struct swarm_report){.own_key = engine->inputs.swarm.own_key};
         feed_swarm(engine);
     }
+}
+
+/* Skips a check whose failure raises the priority: a stall must not attract a VIP. */
+static void fail_stalled_check(struct engine *engine, uint8_t check)
+{
+    struct check_status *note = &engine->inputs.checks[check];
+    struct event event = {.type = EVENT_CHECK, .check = {.check = check, .is_final = true}};
+
+    if (engine->conf.checks[check].weight > 0 || engine_check(engine, check).state == CHECK_FAILED)
+        return;
+    note->is_error = true;
+    ipc_text_set(note->detail, sizeof note->detail, "vipgossip-checker does not respond");
+    step_feed(engine, &event);
+}
+
+/* The parent replaces a frozen checker, but on a host that thrashes it stalls too. Only the engine
+ * and the keeper are locked in memory. */
+void from_checker_every_second(struct engine *engine)
+{
+    struct checker_link *link = &engine->links.checker;
+    const bool was_stalled = link->is_stalled;
+    const uint32_t checks = conf_checks(&engine->conf);
+
+    if (engine->running && checks != 0)
+        checker_link_watch(link, clock_now(), conf_pause_tolerance_s(&engine->conf));
+    else
+        checker_link_unwatch(link);
+    if (!link->is_stalled)
+        return;
+    if (!was_stalled)
+        log_warning("the checker does not respond; this node's checks count as failed until they "
+                    "pass again");
+    from_checker_lose_swarm(engine);
+    EACH_BIT (check, checks)
+        fail_stalled_check(engine, check);
 }

@@ -4,10 +4,18 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "common/span.h"
+#include "ipc/alive.h"
 #include "log/log.h"
 
 /* The most messages to read in one loop iteration: a result for every check, and as many others. */
 #define RESULTS_MAX (2U * CHECKS_MAX)
+
+/* A longer time between two looks at the watchdog timer means that the engine has paused too, as
+ * when the machine is suspended. The rest of it does not count against the checker. */
+#define WATCH_STEP_MAX_NS (1250 * NS_PER_MS)
+/* Lets a working parent start the next checker first, so that no VIP moves. */
+#define REPLACE_SLACK_NS (500 * NS_PER_MS)
 
 static void drop_oldest(struct checker_link *link)
 {
@@ -70,6 +78,26 @@ static void on_end(void *arg, int error)
     link->is_lost = true;
     link->handlers.gone(link->handlers.arg,
                         error == -EBADMSG ? "it sent an invalid message" : "it has exited");
+}
+
+void checker_link_unwatch(struct checker_link *link)
+{
+    link->expired_at = (struct mono){0};
+    link->overdue_ns = 0;
+    link->is_stalled = false;
+}
+
+void checker_link_watch(struct checker_link *link, struct mono now, unsigned pause_s)
+{
+    if (link->alive_fd < 0 || ipc_alive_check(link->alive_fd)) {
+        checker_link_unwatch(link);
+        return;
+    }
+    if (link->expired_at.ns != 0)
+        link->overdue_ns += span_min(mono_elapsed(now, link->expired_at), WATCH_STEP_MAX_NS);
+    link->expired_at = now;
+    link->is_stalled =
+        link->overdue_ns >= (IPC_ALIVE_FROZEN_CHECKS + pause_s) * NS_PER_S + REPLACE_SLACK_NS;
 }
 
 int checker_link_open(struct checker_link *link, uv_loop_t *loop, int fd,

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
-/*
- * checker_link: the engine's socket to the checker. Without a checker, the last results stay valid.
+/* checker_link: the engine's socket to the checker, and its view of the checker's watchdog timer.
  */
 #pragma once
 
@@ -33,6 +32,10 @@ struct checker_link {
     unsigned count;
     bool is_lost; /* the checker has exited, or sent an invalid message */
     struct checker_link_handlers handlers;
+    int alive_fd;           /* IPC_FD_CHECKER_ALIVE, or -1; set by the caller */
+    struct mono expired_at; /* when that timer was last found expired; 0 while it runs */
+    uint64_t overdue_ns;    /* how long the engine has watched it stay expired */
+    bool is_stalled;        /* see checker_link_watch() */
 };
 
 /* Details of a check for the status. The core holds the check's state. */
@@ -56,6 +59,12 @@ struct service_status {
 int checker_link_open(struct checker_link *link, uv_loop_t *loop, int fd,
                       const struct checker_link_handlers *handlers);
 void checker_link_close(struct checker_link *link);
+
+/* Sets `is_stalled` while the checker's loop has not run for longer than the parent needs to
+ * replace a frozen checker. `pause_s` is the tolerated pause. Call it every second. */
+void checker_link_watch(struct checker_link *link, struct mono now, unsigned pause_s);
+/* Forgets a stall. Call it instead of checker_link_watch() while no check is configured. */
+void checker_link_unwatch(struct checker_link *link);
 
 /* Queues an event for the hook, and takes ownership of `call`. Never blocks: beyond
  * CHECKER_CALLS_MAX the oldest event is dropped with a warning. */

@@ -2,7 +2,7 @@
 /*
  * alive: watchdog timers. A process shows that its loop is running by rearming a timerfd, which
  * wakes no other process and cannot block. The parent watches the timer of each child, and the
- * engine watches the keeper's.
+ * engine watches those of the keeper and the checker.
  */
 #pragma once
 
@@ -15,6 +15,10 @@
 /* The watchdog interval of a mostly idle process, and its longest sleep. */
 #define IPC_ALIVE_SLEEP_S  8U
 #define IPC_ALIVE_SLEEP_MS 7500
+
+/* A child is frozen if the parent finds its timer expired this many times, a second apart, beyond a
+ * tolerated pause. */
+#define IPC_ALIVE_FROZEN_CHECKS 8U
 
 /* Returns a new timer, or -errno. */
 int ipc_alive_open(void);

@@ -11,18 +11,19 @@
 #include "common/cluster.h"
 #include "ipc/channel.h"
 
-#define IPC_FD_KEEPER      3  /* socket to the keeper */
-#define IPC_FD_CONF        4  /* sealed memfd with a struct ipc_setup */
-#define IPC_FD_CONTROL     5  /* the listening control socket */
-#define IPC_FD_DEADLINE    6  /* deadline timer, see below */
-#define IPC_FD_ALIVE       7  /* the keeper's watchdog timer, see ipc/alive.h */
-#define IPC_FD_EVENTS      8  /* socket for events, see ipc/state.h */
-#define IPC_FD_CONNECTIONS 9  /* see ipc/connections.h */
-#define IPC_FD_CHECKER     10 /* see ipc/checker.h */
-#define IPC_FD_STATE       11 /* socket for the other files, see ipc/state.h */
-#define IPC_FD_PARENT      12 /* see ipc/parent.h */
-#define IPC_FD_OWN_ALIVE   13 /* the engine's watchdog timer */
-#define IPC_FD_WEBHOOK     14 /* see ipc/webhook.h */
+#define IPC_FD_KEEPER        3  /* socket to the keeper */
+#define IPC_FD_CONF          4  /* sealed memfd with a struct ipc_setup */
+#define IPC_FD_CONTROL       5  /* the listening control socket */
+#define IPC_FD_DEADLINE      6  /* deadline timer, see below */
+#define IPC_FD_ALIVE         7  /* the keeper's watchdog timer, see ipc/alive.h */
+#define IPC_FD_EVENTS        8  /* socket for events, see ipc/state.h */
+#define IPC_FD_CONNECTIONS   9  /* see ipc/connections.h */
+#define IPC_FD_CHECKER       10 /* see ipc/checker.h */
+#define IPC_FD_STATE         11 /* socket for the other files, see ipc/state.h */
+#define IPC_FD_PARENT        12 /* see ipc/parent.h */
+#define IPC_FD_OWN_ALIVE     13 /* the engine's watchdog timer */
+#define IPC_FD_WEBHOOK       14 /* see ipc/webhook.h */
+#define IPC_FD_CHECKER_ALIVE 15 /* the checker's watchdog timer */
 
 /* IPC_FD_DEADLINE is a CLOCK_BOOTTIME timer that holds the earliest deadline of all VIPs that the
  * keeper may hold. The engine rearms it with each renewal; unlike a message, this does not wake the

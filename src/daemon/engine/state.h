@@ -19,6 +19,7 @@
 #include "pools/pools.h"
 #include "report/report.h"
 #include "requests/requests.h"
+#include "sandbox/resident.h"
 #include "status/status.h"
 #include "step/step.h"
 
@@ -37,6 +38,7 @@ struct engine {
     bool own_address_is_vip; /* `status_only` because the host's own address is a VIP */
     struct mono retry;       /* when to retry the node name; 0: waiting for an address */
     bool warned_of_cluster;
+    struct resident resident;
 
     /* Written by: engine inputs */
     bool running; /* a node address is bound and the core runs */

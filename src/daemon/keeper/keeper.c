@@ -153,6 +153,15 @@ static void watch_all(const struct keeper *keeper, struct loop *loop)
     }
 }
 
+static void stay_resident(struct keeper *keeper)
+{
+    resident_follow_heap(&keeper->resident);
+    if (!keeper->resident.is_locked && !keeper->has_reported_unlocked) {
+        keeper->has_reported_unlocked = true;
+        engine_link_send(&keeper->engine, &(struct ipc_message){.type = IPC_UNLOCKED});
+    }
+}
+
 static void run_iteration(struct keeper *keeper)
 {
     struct loop loop;
@@ -160,6 +169,7 @@ static void run_iteration(struct keeper *keeper)
     listen_open_sockets(keeper);
     overhear_update(&keeper->overhear, &keeper->conf, keeper->self, keeper->packet_fd >= 0);
     parent_link_report(keeper);
+    stay_resident(keeper);
     watch_all(keeper, &loop);
     const int error = loop_wait_exactly(&loop, keeper->timer_fd);
     if (error < 0) {

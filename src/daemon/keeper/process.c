@@ -192,8 +192,10 @@ static int run(struct keeper *keeper, const struct keeper_setup *from)
     keeper->engine.alive_fd = from->alive_fd;
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++)
         assign_interface(keeper, vip, setup->interfaces[vip]);
-    if (open_kernel(keeper) < 0 || read_kernel_state(keeper) < 0 ||
-        confine_keeper(&(struct confine){is_witness(keeper), from->may_kill}) < 0)
+    if (open_kernel(keeper) < 0 || read_kernel_state(keeper) < 0)
+        return 1;
+    resident_lock(&keeper->resident, "keeper");
+    if (confine_keeper(&(struct confine){is_witness(keeper), from->may_kill}) < 0)
         return 1;
     keeper->engine.pidfd = parent_link_begin(keeper);
     if (keeper->engine.pidfd < 0)

@@ -30,6 +30,8 @@
 #include "watch/pinger.h"
 #include "watch/vrrp_watch.h"
 
+#include "sandbox/resident.h"
+
 struct keeper {
     /* Written by: any part */
     struct netlink netlink;
@@ -44,6 +46,8 @@ struct keeper {
     uint64_t stop_end_ns; /* shutdown deadline; CLOCK_NEVER_NS: not stopping */
     struct overhear overhear;
     struct vrrp_watch vrrp_watch;
+    struct resident resident;
+    bool has_reported_unlocked;
 
     /* Written by: keeper inputs */
     struct conf conf;

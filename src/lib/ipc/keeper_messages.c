@@ -76,6 +76,7 @@ static const struct shape shapes[] = {
     {IPC_SURVEYED, FIELD_VIP | FIELD_NUMBER | FIELD_REACH},
     {IPC_UNPLUGGED, FIELD_NUMBER},
     {IPC_NETWORK_LOST, FIELD_VIP | FIELD_ADDRESS_OF_VIP},
+    {IPC_UNLOCKED, 0},
 };
 
 struct limits {

@@ -16,5 +16,5 @@ list(SORT CALLS)
 string(REPLACE ";" "\n" CALLS "${CALLS}")
 file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/syscall_names.h CONTENT "${CALLS}\n")
 
-vg_library(sandbox SOURCES ${BACKEND} sandbox.c LINK vg_log PkgConfig::SECCOMP)
+vg_library(sandbox SOURCES ${BACKEND} resident.c sandbox.c LINK vg_log PkgConfig::SECCOMP)
 target_include_directories(vg_sandbox PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

@@ -33,6 +33,9 @@ bool host_faults_on_keeper(struct host_faults *host_faults, const struct ipc_mes
     case IPC_NETWORK_LOST:
         host_faults->lost_networks[message->vip] = message->address;
         return true;
+    case IPC_UNLOCKED:
+        host_faults->is_keeper_unlocked = true;
+        return true;
     case IPC_SWITCHED: /* the keeper reports them again, with the new indexes */
         host_faults->unplugged = 0;
         memset(host_faults->lost_networks, 0, sizeof host_faults->lost_networks);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* host_faults: faults of this host's network that move no VIP, and that only status reports. */
+/* host_faults: faults of this host that move no VIP, and that only status reports. */
 #pragma once
 
 #include "base/pack.h"
@@ -11,6 +11,7 @@ struct host_faults {
     uint16_t lost_networks[VIPS_MAX]; /* the `address` of each VIP's last IPC_NETWORK_LOST */
     bool had_default_route[2];        /* for IPv4 and IPv6 */
     unsigned uptime_s;                /* counts only while routes are sampled */
+    bool is_keeper_unlocked;          /* see IPC_UNLOCKED */
 };
 
 /* Sees every message of the keeper. Returns true if it concerns no other module. */

@@ -94,6 +94,7 @@ enum ipc_type {
     /* The host has lost the network of the VIP's `address`, or of none if that is 0: IPC_LINK
      * covers the first address. Resent like IPC_ROUTE. */
     IPC_NETWORK_LOST,
+    IPC_UNLOCKED, /* the keeper could not lock all of its memory; sent once */
 };
 
 /* The `reason` of IPC_LOST. */

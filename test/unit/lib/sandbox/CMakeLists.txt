@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: MIT
-vg_units(sandbox.c)
+vg_units(resident.c sandbox.c)

@@ -240,6 +240,7 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
     engine->links.keeper.address_count = engine->conf.address_count;
     engine->links.keeper.due_fd = descriptors->due;
     engine->links.keeper.alive_fd = descriptors->alive;
+    engine->links.checker.alive_fd = descriptors->checker_alive;
     engine->history.runs.conf = &engine->conf;
     engine->history.runs.self = engine->core_config.self;
     engine->links.state = (struct state_link){.events_fd = descriptors->events,
@@ -312,6 +313,7 @@ static void on_second(struct engine *engine)
     peering_every_second(engine);
     pools_every_second(engine);
     from_keeper_every_second(engine);
+    from_checker_every_second(engine);
     symptoms_excuse_stalls(&engine->diagnosis.symptoms, &engine->conf, engine->core);
     symptoms_sample(&engine->diagnosis.symptoms, &engine->network.wire, engine->core, clock_now());
     if (engine->running) {

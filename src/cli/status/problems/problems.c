@@ -151,6 +151,14 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
 
     if (check->decides == TRUTH_NO)
         return;
+    if (check->ok == TRUTH_NO && check->weight <= 0 && view->facts->checker_stalled) {
+        problems_add(view, PROBLEM(status, "check_no_result"),
+                     "check %s counts as failed on %s, because vipgossip-checker does not respond",
+                     check->name, view->self);
+        problems_remedy(view, "check this host's memory and disk ('vmstat 1'), and %s",
+                        advice_log(view->facts, view->self).text);
+        return;
+    }
     if (check->ok == TRUTH_NO && check->detail == NULL) {
         problems_add(view, PROBLEM(status, "check_no_result"),
                      "check %s has had no result on %s since the start and counts as failed",

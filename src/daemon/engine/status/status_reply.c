@@ -362,6 +362,7 @@ void status_reply_pack(const struct engine *engine, struct pack *pack)
     pack_join(discovery, conf, pack);
     pack_checks(engine, pack);
     pack_key_bool(pack, STATUS_KEY(top, checker_lost), engine->links.checker.is_lost);
+    pack_key_bool(pack, STATUS_KEY(top, checker_stalled), engine->links.checker.is_stalled);
     status_pack_mistakes(engine, pack);
     pack_swarm(engine, pack);
     pack_redundancy(&engine->diagnosis.redundancy, conf, engine->now, pack);

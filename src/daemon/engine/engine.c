@@ -351,6 +351,7 @@ static void on_prepare(uv_prepare_t *prepare)
     next = mono_min(next, webhook_link_step(engine));
     next = mono_min(next, driver_deadline(engine));
     next = mono_min(next, connections_link_deadline(&engine->links.connections));
+    resident_follow_heap(&engine->resident);
     clock_timer_set(&engine->timer, mono_min(next, mono_add(engine->second_due, SECOND_SLACK_NS)));
     if (engine->step.ending &&
         (engine->links.keeper.channel.gone || keeper_link_is_flushed(&engine->links.keeper)) &&
@@ -443,8 +444,10 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
     engine->report.webhook.fd = descriptors->webhook;
     if (apply_setup(engine, setup, descriptors->parent) == 0) {
         error = open_all(engine, descriptors);
-        if (error == 0)
+        if (error == 0) {
+            resident_lock(&engine->resident, "engine");
             error = confine_engine();
+        }
         if (error != 0) {
             log_error("cannot start the engine: %s", uv_strerror(error));
         } else {

@@ -131,7 +131,7 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
     X(TEXT, version) X(TEXT, cluster) X(FLAG, open) X(TEXT, node) X(NUMBER, uptime_ms) \
     X(TEXT, waits_for) X(ENUM, waits_for_code, ipc_wait) X(NUMBER, retry_ms) \
     X(FLAG, starting) X(NUMBER, abstains_ms) X(FLAG, mute) X(FLAG, isolated) X(FLAG, checker_lost) \
-    X(FLAG, checker_stalled) \
+    X(FLAG, checker_stalled) X(TRUTH, memory_locked) \
     X(NUMBER, interval_ms) X(NUMBER, port) X(TEXT, key_file) X(TEXT, state_dir) \
     X(TEXT, config_file) X(NUMBER, config_mtime_ms) X(FLAG, environment) X(FLAG, container) \
     X(MAP, secret_mtimes_ms) \

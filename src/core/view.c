@@ -10,6 +10,7 @@
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
+#include "holding/start.h"
 #include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
@@ -202,6 +203,9 @@ bool core_is_stopping(const struct core *core)
 
 bool core_is_starting(const struct core *core)
 {
+    for (uint8_t vip = 0; core->phase == PHASE_SERVING && vip < core->config.vip_count; vip++)
+        if (mono_before(core->now, start_boot_wait_ends(core, vip)))
+            return true;
     return core->phase == PHASE_HELLO || core->searching;
 }
 

@@ -161,6 +161,7 @@ struct phases {
     struct mono next;
     struct mono hello_next; /* time of the next probes after a VIP's link came back */
     struct greeting greeting;
+    bool is_booting;    /* this node has held no VIP since its host booted */
     bool has_joins;     /* discovery has added members since the start */
     uint8_t crowd_turn; /* the slot at which the next probes of new members start */
     uint64_t stop_vips; /* bitmask of VIPs that the shutdown released */

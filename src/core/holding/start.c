@@ -201,6 +201,7 @@ void start_init(struct core *core)
 {
     core->epoch = core->config.epoch;
     core->phase = PHASE_SERVING;
+    core->phases.is_booting = core->config.is_booting;
     start_after_outage(core);
 }
 
@@ -249,6 +250,18 @@ void start_probe_new_nodes(struct core *core, const struct core_reload *reload)
 bool core_is_in_hello(const struct core *core, uint8_t vip)
 {
     return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].vip_hello.runs;
+}
+
+/* A bond or a virtual switch may pass nothing for some seconds after a boot. The added second is
+ * for the kernel's next ARP request. */
+struct mono start_boot_wait_ends(const struct core *core, uint8_t vip)
+{
+    const bool may_have_peers = core->size > 1 || core->config.is_open;
+    if (!core->phases.is_booting || core->peer_heard || !may_have_peers ||
+        core->config.pause_tolerance_ns == 0 || lease_is_used(core))
+        return (struct mono){0};
+    return mono_add(mono_max(core->started_at, core->arbiters[vip].vip_hello.since),
+                    core->config.pause_tolerance_ns + NS_PER_S);
 }
 
 /* Has the node replied to a challenge or a probe sent after `since`? Queued datagrams do not count,

@@ -109,6 +109,8 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     outbox_change(core, &change);
     if (state != VIP_HOLDING)
         arbiter->assigned = ASSIGNED_UNKNOWN;
+    else
+        core->phases.is_booting = false;
     arbiter->state = state;
     arbiter->silent_until = arbiter->announce_from = (struct mono){0};
     if (state == VIP_CLAIMING || state == VIP_HOLDING)

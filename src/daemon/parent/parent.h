@@ -109,6 +109,7 @@ struct parent {
     struct naming naming;
     struct seeds seeds;
     struct duplicate_file duplicate_file;
+    struct held_file held_file;
 
     struct child children[CHILD_COUNT];
     int channels[CHANNEL_COUNT][2]; /* -1 if closed in the parent */

@@ -260,6 +260,42 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
     return abstain_ms * NS_PER_MS;
 }
 
+#define HELD_SUFFIX ".held"
+#define HELD_HEADER "vipgossip-held 1 "
+
+/* If the boot id is hidden, the note lasts as long as the directory. If the file cannot be written,
+ * each start counts as the first, which only costs time. */
+bool held_begin(struct held_file *held, const char *control_socket)
+{
+    char path[CONF_PATH_MAX + 16];
+    char boot_id[BOOT_ID_BYTES];
+    char text[sizeof(held->text)];
+
+    (void)snprintf(path, sizeof(path), "%s" HELD_SUFFIX, control_socket);
+    (void)read_line(BOOT_ID, boot_id, sizeof(boot_id));
+    (void)snprintf(held->text, sizeof(held->text), HELD_HEADER "%s\n", boot_id);
+    held->fd = -1;
+    if (textfile_read(path, O_NOFOLLOW, text, sizeof(text)) > 0 && strcmp(text, held->text) == 0)
+        return true;
+    (void)unlink(path);
+    held->fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
+    return false;
+}
+
+void held_record(struct held_file *held)
+{
+    if (held->fd >= 0)
+        (void)!write(held->fd, held->text, strlen(held->text));
+    held_close(held);
+}
+
+void held_close(struct held_file *held)
+{
+    if (held->fd >= 0)
+        (void)close(held->fd);
+    held->fd = -1;
+}
+
 #define DUPLICATE_SUFFIX ".twin"
 #define DUPLICATE_HEADER "vipgossip-twin 1 "
 

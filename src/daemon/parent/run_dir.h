@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 /*
- * run_dir: the daemon's files in its runtime directory. These are the control socket and two small
+ * run_dir: the daemon's files in its runtime directory. These are the control socket and small
  * files ("notes") beside it, which pass information to the next run unless the host reboots.
  */
 #pragma once
 
 #include "conf/conf.h"
+
+#define BOOT_ID_BYTES 64
 
 /* Creates the control socket with its owner and mode. Returns the listening descriptor
  * (close-on-exec, non-blocking), -EADDRINUSE while another daemon listens, or another -errno. */
@@ -23,7 +25,7 @@ void control_socket_close(int fd, const char *path);
  * does not vote until the longest possible lease has passed [SPEC R99]. Times are in ms of
  * CLOCK_BOOTTIME. */
 struct abstain_note {
-    char boot_id[64];
+    char boot_id[BOOT_ID_BYTES];
     uint64_t lease_ms;  /* the longest lease that the run that wrote the file may vote for */
     uint64_t former_ms; /* when the votes of all runs before that one expire */
 };
@@ -35,6 +37,21 @@ uint64_t abstain_duration_ms(const struct abstain_note *note, const char *boot_i
  * any vote. Returns how long not to vote, in ns. `ret_error` is -errno if an old file remains that
  * may understate how long this run's votes last, otherwise 0. */
 uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_error);
+
+/* A file that records that this node has held a VIP since the boot [SPEC R40]. It contains the boot
+ * id, because the runtime directory of a container survives a reboot. */
+struct held_file {
+    int fd; /* the empty file; -1 if there is nothing left to record */
+    char text[BOOT_ID_BYTES + 32];
+};
+
+/* Returns true if an earlier run has held a VIP since the boot. Otherwise opens the file. */
+bool held_begin(struct held_file *held, const char *control_socket);
+
+/* Records that this run holds a VIP. Does not need to open a file, and may be called again. */
+void held_record(struct held_file *held);
+
+void held_close(struct held_file *held);
 
 /* A daemon exits when it finds a duplicate node, and its service manager restarts it at once. Each
  * restart briefly takes the VIPs from the other host, so this file makes the next run wait. */

@@ -308,6 +308,7 @@ static int complete_setup(struct parent *parent)
     setup->drained_vips = drained.vips;
     setup->drained_since_ms = drained.since_ms;
     setup->epoch = epoch_file_read(drained.directory, setup->conf.state_dir);
+    setup->is_booting = held_begin(&parent->held_file, setup->conf.control_socket) ? 0 : 1;
     return load_votes(setup);
 }
 
@@ -370,6 +371,7 @@ int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title 
                             .setup = setup,
                             .keys = keys_new(),
                             .duplicate_file = {.fd = -1},
+                            .held_file = {.fd = -1},
                             .control_fd = -1,
                             .stop_end_ns = CLOCK_NEVER_NS};
 
@@ -383,6 +385,7 @@ int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title 
     setup->deployment = find_deployment(parent.file);
     const int result = run(&parent);
     duplicate_close(&parent.duplicate_file);
+    held_close(&parent.held_file);
     if (parent.control_fd >= 0)
         control_socket_close(parent.control_fd, setup->conf.control_socket);
     keys_free(parent.keys);

@@ -35,7 +35,8 @@ vg_units(
   election/group_part.c election/shared_failure.c election/spread.c election/take.c
   health/tenancy.c
   health/tenancy_shortfall.c
-  holding/sole.c holding/start_rejoin.c holding/start_stall.c holding/vip_pause.c holding/wait.c
+  holding/sole.c holding/start_boot.c holding/start_rejoin.c holding/start_stall.c
+  holding/vip_pause.c holding/wait.c
   membership/incarnation_clones.c
   quorum/candidate_short_lease.c quorum/electorate_faults.c
   LINK cheap_hash vg_cluster)

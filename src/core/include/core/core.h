@@ -71,6 +71,7 @@ struct core_config {
     bool fail_open;
     bool spread;                 /* share the VIPs evenly among equal nodes [SPEC R155] */
     bool is_open;                /* any host that has the key may join */
+    bool is_booting;             /* no earlier run has held a VIP since the boot [SPEC R40] */
     bool has_webhook;            /* only published [SPEC F3] */
     uint64_t interval_ns;        /* the heartbeat interval, T */
     uint64_t pause_tolerance_ns; /* the longest pause that costs this node no VIP; 0: not set */

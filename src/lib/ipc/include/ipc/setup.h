@@ -28,6 +28,7 @@ struct ipc_setup {
     uint8_t own_address_is_vip; /* 1: waiting, and this host already has a VIP's address */
     uint8_t verbose;
     uint8_t deployment;       /* enum ipc_deployment */
+    uint8_t is_booting;       /* 1: no earlier run has held a VIP since the host booted */
     uint8_t drained;          /* 1: an earlier run saved this node as drained */
     uint32_t drained_vips;    /* one bit per drained VIP */
     int64_t drained_since_ms; /* ms since 1970; 0 if not drained */

@@ -146,6 +146,9 @@ static void handle_message(struct parent *parent, const union child_message *mes
     case IPC_PARENT_YIELD:
         parent->naming.yields = true;
         break;
+    case IPC_PARENT_HOLDS:
+        held_record(&parent->held_file);
+        break;
     case IPC_PARENT_ACTIVITY:
         parent->naming.activity = (uint32_t)message->order.sequence;
         break;

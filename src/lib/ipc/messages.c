@@ -381,6 +381,7 @@ static const struct rule rules[] = {
     [IPC_PARENT_MEMBERS] = FIXED(IPC_ENGINE_TO_PARENT, ipc_members, members_are_valid),
     [IPC_PARENT_RESCAN] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
     [IPC_PARENT_YIELD] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
+    [IPC_PARENT_HOLDS] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, NULL),
     [IPC_PARENT_ACTIVITY] = FIXED(IPC_ENGINE_TO_PARENT, ipc_order, activity_is_valid),
     [IPC_PARENT_STOP] = FIXED(IPC_PARENT_TO_KEEPER, ipc_order, NULL),
     [IPC_PARENT_ABORT] = FIXED(IPC_PARENT_TO_KEEPER, ipc_order, NULL),

@@ -35,8 +35,8 @@ int parent_link_open(struct parent_link *link, uv_loop_t *loop, int fd,
 /* Asks the parent to read the configuration again. */
 void parent_link_request_reload(struct parent_link *link, uint64_t sequence);
 
-/* These send IPC_PARENT_RESTART, IPC_PARENT_RESCAN or IPC_PARENT_YIELD, and a new member list. A
- * request is dropped if the socket is full, so the caller must repeat it. */
+/* These send a message without data, such as IPC_PARENT_RESTART, and a new member list. A request
+ * is dropped if the socket is full, so a caller that depends on it must repeat it. */
 void parent_link_request(const struct parent_link *link, enum ipc_parent_type type);
 void parent_link_send_members(const struct parent_link *link, const struct ipc_members *members);
 /* Sends `activity`, an enum conf_activity value. Returns false if the message was not sent. */

@@ -45,6 +45,8 @@ void changes_publish(struct engine *engine, const struct change *change)
         describe_preserved(engine, change, text);
     else if (change->reason == REASON_SERVICE_FAILED)
         detail = engine->inputs.services[change->vip].detail;
+    if (change->type == CHANGE_VIP && change->to == VIP_HOLDING)
+        parent_link_request(&engine->links.parent, IPC_PARENT_HOLDS);
     engine->has_changed = true;
     webhook_link_note(engine, change);
     hook_calls_change(engine, change, &cause, detail);

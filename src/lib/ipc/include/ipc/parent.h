@@ -30,6 +30,7 @@ enum ipc_parent_type {
     IPC_PARENT_RESCAN,   /* choose the node's addresses again; a change causes a reload */
     IPC_PARENT_YIELD,    /* the node gave up its name; a new name causes a reload */
     IPC_PARENT_ACTIVITY, /* `sequence` is the new enum conf_activity */
+    IPC_PARENT_HOLDS,    /* the node has begun to hold a VIP */
 
     /* To and from the keeper. */
     IPC_PARENT_PIDFD,        /* at startup, with the engine's pidfd */

@@ -97,7 +97,7 @@ static const struct {
      "node_isolated isolated no_peer_listens cannot_send path_relayed path_one_way "
      "interval_too_short key_mismatch cluster_name_mismatch heartbeat_interface_missing "
      "heartbeat_interface_down node_flapping packet_loss "},
-    {"route", " network_lost "},
+    {"route", " network_lost too_many_interfaces "},
 };
 
 static const enum doctor_result results[STATUS_COUNT] = {

@@ -209,6 +209,23 @@ static void judge_network(const struct view *view, const struct snapshot_vip *vi
                     view->self, advice_configuration(view->facts));
 }
 
+/* The address answers ARP on any interface, but its own network hears no announcement. */
+static void judge_placement(const struct view *view, const struct snapshot_vip *vip)
+{
+    const char *address = snapshot_entry(&view->facts->misplaced_addresses, vip->name).text;
+
+    if (address == NULL)
+        return;
+    problems_add(view, WARNING("too_many_interfaces"),
+                 "%s has VIPs on more than %d interfaces, so clients of %s (VIP %s) would miss a "
+                 "failover",
+                 view->self, VIPS_MAX, address, vip->name);
+    problems_remedy(view,
+                    "keep the addresses of at most %d interfaces in %s on every node, and move the "
+                    "rest to a second cluster, with another port",
+                    VIPS_MAX, advice_configuration(view->facts));
+}
+
 static void report_unplugged(const struct view *view, const char *interface)
 {
     EACH_VIP (vip, view->facts)
@@ -227,6 +244,7 @@ void problems_find_weakness(const struct view *view)
 
     problems_each_vip(view, judge_checks);
     problems_each_vip(view, judge_network);
+    problems_each_vip(view, judge_placement);
     for (size_t i = 0; i < facts->unplugged_interfaces.count; i++)
         report_unplugged(view, facts->unplugged_interfaces.items[i]);
     if (facts->abstains_ms > 0 && facts->waits_for == NULL) {

@@ -27,6 +27,9 @@ static const struct {
 bool host_faults_on_keeper(struct host_faults *host_faults, const struct ipc_message *message)
 {
     switch (message->type) {
+    case IPC_MISPLACED:
+        host_faults->misplaced[message->vip] = message->address;
+        return true;
     case IPC_UNPLUGGED:
         host_faults->unplugged = message->heartbeat_links;
         return true;
@@ -39,6 +42,7 @@ bool host_faults_on_keeper(struct host_faults *host_faults, const struct ipc_mes
     case IPC_SWITCHED: /* the keeper reports them again, with the new indexes */
         host_faults->unplugged = 0;
         memset(host_faults->lost_networks, 0, sizeof host_faults->lost_networks);
+        memset(host_faults->misplaced, 0, sizeof host_faults->misplaced);
         return false;
     default:
         return false;
@@ -125,17 +129,18 @@ static void pack_unplugged_interfaces(const struct host_faults *host_faults,
     pack_end(pack);
 }
 
-static void pack_lost_networks(const struct host_faults *host_faults, const struct conf *conf,
-                               struct pack *pack)
+/* Packs a map from each VIP to its address with that index, unless the index is 0. */
+static void pack_addresses(const char *key, const uint16_t indexes[static VIPS_MAX],
+                           const struct conf *conf, struct pack *pack)
 {
-    pack_key_map(pack, STATUS_KEY(top, lost_networks));
+    pack_key_map(pack, key);
     for (unsigned i = 0; i < conf->vip_count; i++) {
         const struct conf_vip *vip = &conf->vips[i];
-        const unsigned lost = host_faults->lost_networks[i];
+        const unsigned index = indexes[i];
 
-        if (lost != 0 && lost < vip->address_count)
+        if (index != 0 && index < vip->address_count)
             pack_key_text(pack, vip->name,
-                          CONF_ADDRESS_STRING(&conf->addresses[vip->address_first + lost]));
+                          CONF_ADDRESS_STRING(&conf->addresses[vip->address_first + index]));
     }
     pack_end(pack);
 }
@@ -145,6 +150,7 @@ void host_faults_pack(const struct host_faults *host_faults, const struct conf *
 {
     pack_missing_interfaces(conf, pack);
     pack_unplugged_interfaces(host_faults, conf, pack);
-    pack_lost_networks(host_faults, conf, pack);
+    pack_addresses(STATUS_KEY(top, lost_networks), host_faults->lost_networks, conf, pack);
+    pack_addresses(STATUS_KEY(top, misplaced_addresses), host_faults->misplaced, conf, pack);
     pack_default_routes(host_faults, conf, pack);
 }

@@ -8,6 +8,7 @@
 
 struct host_faults {
     uint32_t unplugged;               /* bit per heartbeat_interface that cannot carry packets */
+    uint16_t misplaced[VIPS_MAX];     /* the `address` of each VIP's last IPC_MISPLACED */
     uint16_t lost_networks[VIPS_MAX]; /* the `address` of each VIP's last IPC_NETWORK_LOST */
     bool had_default_route[2];        /* for IPv4 and IPv6 */
     unsigned uptime_s;                /* counts only while routes are sampled */

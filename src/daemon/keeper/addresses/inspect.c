@@ -78,6 +78,16 @@ static void inspect_networks(struct keeper *keeper, unsigned vip, const struct s
     keeper->inspection.lost_networks[vip] = message.address;
 }
 
+static void inspect_placement(struct keeper *keeper, unsigned vip)
+{
+    const struct ipc_message message = {
+        .type = IPC_MISPLACED, .vip = (uint16_t)vip, .address = keeper->placement.misplaced[vip]};
+
+    if (message.address != keeper->inspection.misplaced[vip])
+        engine_link_send(&keeper->engine, &message);
+    keeper->inspection.misplaced[vip] = message.address;
+}
+
 static bool has_further_addresses(const struct conf *conf)
 {
     for (unsigned vip = 0; vip < conf->vip_count; vip++)
@@ -97,6 +107,8 @@ void inspect_host(struct keeper *keeper)
     struct survey survey = {.conf = &keeper->conf};
 
     inspect_heartbeat_links(keeper);
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        inspect_placement(keeper, vip);
     if (!has_further_addresses(&keeper->conf) ||
         rtnetlink_dump_addresses(&keeper->netlink, AF_UNSPEC,
                                  NETLINK_VISITOR(visit_address, &survey)) < 0)

@@ -74,8 +74,8 @@ static void visit_route(void *arg, struct nlmsghdr *message)
     }
 }
 
-/* Returns the value for `place` in struct address. */
-static uint8_t choose_interface(struct keeper *keeper, unsigned vip,
+/* Returns the value for `other_interface` of the VIP's address with that index. */
+static uint8_t choose_interface(struct keeper *keeper, unsigned vip, unsigned index,
                                 const struct local_route *route)
 {
     const struct interface *first = interfaces_of_vip(keeper, vip);
@@ -85,10 +85,12 @@ static uint8_t choose_interface(struct keeper *keeper, unsigned vip,
         strcmp(name, first->name) == 0)
         return 0;
     const struct interface *place = updates_watch_interface(keeper, name);
-    if (place == NULL)
-        log_warning("vip %s: too many interfaces; its addresses stay on %s",
-                    keeper->conf.vips[vip].name, first->name);
-    return place == NULL ? 0 : (uint8_t)(place - keeper->interfaces + 1);
+    if (place != NULL)
+        return (uint8_t)(place - keeper->interfaces + 1);
+    log_warning("vip %s: too many interfaces; its addresses stay on %s",
+                keeper->conf.vips[vip].name, first->name);
+    keeper->placement.misplaced[vip] = (uint16_t)index;
+    return 0;
 }
 
 static void assign_interface(struct keeper *keeper, unsigned vip, unsigned index, uint8_t place)
@@ -115,7 +117,7 @@ static void place_vip(struct keeper *keeper, unsigned vip, const struct search *
 
     for (unsigned i = 1; i < section->address_count; i++) {
         const unsigned index = section->address_first + i;
-        const uint8_t place = choose_interface(keeper, vip, &search->best[index]);
+        const uint8_t place = choose_interface(keeper, vip, i, &search->best[index]);
 
         if (place != keeper->addresses[index].other_interface)
             assign_interface(keeper, vip, index, place);
@@ -128,6 +130,7 @@ void placement_update(struct keeper *keeper)
     bool any = false;
 
     keeper->placement.due_ns = 0;
+    memset(keeper->placement.misplaced, 0, sizeof(keeper->placement.misplaced));
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         any = any || may_span_interfaces(keeper, vip);
     if (!any)

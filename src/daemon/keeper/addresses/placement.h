@@ -2,6 +2,8 @@
 /* placement: chooses the interface of each address. */
 #pragma once
 
+#include "common/cluster.h"
+
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -14,6 +16,8 @@ struct placement {
     bool searches_ipv6;    /* the current search has finished IPv4 */
     uint32_t lost_address; /* bit per VIP: the host has lost an address in its network */
     uint32_t lost_network; /* bit per VIP: since then, no search has found that network */
+    /* The index of an address of each VIP whose interface did not fit into the table; 0: none. */
+    uint16_t misplaced[VIPS_MAX];
 };
 
 /* Assigns each address of a VIP to the interface of its network. */

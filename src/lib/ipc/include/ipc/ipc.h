@@ -90,6 +90,9 @@ enum ipc_type {
     /* Who replied to the previous IPC_SURVEY: `reason` is an enum reach_level, and `neighbour` that
      * host. `address` has the flags of enum ipc_surveyed. */
     IPC_SURVEYED,
+    /* The VIP's `address` is on the wrong interface, because the keeper's table of interfaces is
+     * full; 0: none is. Resent like IPC_ROUTE. */
+    IPC_MISPLACED,
     IPC_UNPLUGGED, /* the `heartbeat_links` that cannot carry packets; resent like IPC_ROUTE */
     /* The host has lost the network of the VIP's `address`, or of none if that is 0: IPC_LINK
      * covers the first address. Resent like IPC_ROUTE. */

@@ -136,6 +136,7 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
     X(TEXT, config_file) X(NUMBER, config_mtime_ms) X(FLAG, environment) X(FLAG, container) \
     X(MAP, secret_mtimes_ms) \
     X(TEXT, alias_of) X(LIST, unmatched_names) X(LIST, ambiguous_names) \
+    X(MAP, misplaced_addresses) \
     X(LIST, missing_interfaces) X(LIST, unplugged_interfaces) X(MAP, lost_networks) \
     X(LIST, lost_default_routes) \
     X(AS, stranger_ms, NUMBER, unlisted_ms) X(AS, stalls_lately, NUMBER, recent_stalls) \

@@ -50,7 +50,7 @@ def test_a_service_that_is_not_started_holds_up_no_vip_and_is_named(served):
     served.wait_until(lambda: any("Interactive authentication required" in problem
                                   for problem in served["n2"].status()["problems"]),
                       "status names the reason", 20)
-    assert "the service failed to start" in served["n2"].tool("events").stdout
+    assert "the service failed" in served["n2"].tool("events").stdout
     served.systemd["n2"].refusal.unlink()
     served.wait_until(lambda: served["n2"].vip()["service"]["state"] == "started",
                       "it is tried again", 40)

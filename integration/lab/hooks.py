@@ -15,6 +15,7 @@ read -r json
 echo "$(env | grep ^VIPGOSSIP_ | sort | tr '\\n' ';')$json" >> {directory}/calls
 """
 SYSTEMCTL = """#!/bin/sh
+[ "$1" != show ] || exec cat {states}
 echo "$*" >> {log}
 [ ! -e {refusal} ] || {{ cat {refusal} >&2; exit 1; }}
 """
@@ -81,7 +82,10 @@ class Systemd:
         self.log = node.directory / "systemctl.log"
         self.refusal = node.directory / "refusal"
         program = node.directory / "systemctl"
-        program.write_text(SYSTEMCTL.format(log=self.log, refusal=self.refusal))
+        self.states = node.directory / "unit-states"  # what `systemctl show` prints
+        self.states.touch()
+        self.states.chmod(0o644)
+        program.write_text(SYSTEMCTL.format(log=self.log, refusal=self.refusal, states=self.states))
         program.chmod(0o755)
         self.log.touch()
         self.log.chmod(0o666)

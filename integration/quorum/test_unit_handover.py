@@ -11,7 +11,7 @@ from lab.hooks import Systemd
 SYSTEMCTL = """#!/bin/sh
 case " $* " in
 *" start "*) echo "{name} start" >> {log} ;;
-*" --no-block "*) ;;
+*" --no-block "* | *" show "*) ;;
 *) [ ! -e {refusal} ] || exit 1
    echo "{name} stopping" >> {log}
    while [ -e {hold} ]; do sleep 0.02; done

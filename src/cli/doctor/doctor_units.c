@@ -83,7 +83,9 @@ static bool has_polkit_without_rules(const struct doctor *doctor)
 /* Returns whether the daemon has started the VIP's units, which proves that it has permission. */
 static bool has_started(const struct doctor *doctor, const char *vip)
 {
-    return snapshot_equals(snapshot_vip(doctor->status, vip)->service.state, "started");
+    const struct snapshot_service *service = &snapshot_vip(doctor->status, vip)->service;
+
+    return snapshot_equals(service->state, "started") || service->unit != NULL;
 }
 
 #define MISSING_BYTES 512 /* the units that no polkit rule names, as a JavaScript list */

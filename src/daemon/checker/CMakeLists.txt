@@ -3,7 +3,7 @@ pkg_check_modules(CARES REQUIRED IMPORTED_TARGET libcares)
 
 vg_library(checker
   SOURCES checker.c
-          programs/hook.c programs/services.c
+          programs/hook.c programs/services.c programs/unit_state.c programs/unit_watch.c
           pools/manager.c pools/outages.c pools/pools.c pools/ports_link.c pools/survey.c
           pools/tenants.c
           checks/check_container.c checks/check_dns.c checks/check_docker.c checks/check_exec.c

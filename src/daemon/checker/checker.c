@@ -7,7 +7,9 @@
  *
  * programs/: runs the operator's programs
  *   hook               calls the hook and the notify scripts
+ *   unit_watch         notices when a started unit is down
  *   services           starts and stops the systemd units of VIPs
+ *   unit_state         reads and judges the states of units; no I/O
  *
  * pools/: finds the containers that request pool addresses
  *   pools              reports the containers that request pool addresses
@@ -121,9 +123,16 @@ static void report_stops(const struct checker *checker)
     (void)ipc_send(checker->descriptors.keeper, &stops);
 }
 
+/* Follows a change of the held VIPs, of their units, or of the configuration. */
+static void follow_services(struct checker *checker)
+{
+    report_stops(checker);
+    unit_watch_update(&checker->programs.unit_watch);
+}
+
 static void on_service_idle(void *arg)
 {
-    report_stops(arg);
+    follow_services(arg);
     exit_when_done(arg);
 }
 
@@ -187,7 +196,7 @@ static void apply_setup(struct checker *checker, int fd)
         error = error != 0 ? error : pools_configure(&checker->pools, setup);
         checker->setup = setup;
         services_apply(&checker->programs.services, setup);
-        report_stops(checker);
+        follow_services(checker);
         checker->programs.hook.conf = &setup->conf;
         checker->programs.hook.node = setup->conf.nodes[setup->self].name;
         log_set_level(setup->verbose ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
@@ -333,6 +342,7 @@ static int open_all(struct checker *checker)
                                                    .idle = on_service_idle,
                                                    .arg = checker};
     services_open(&checker->programs.services);
+    unit_watch_open(&checker->programs.unit_watch, &checker->programs.services);
     (void)uv_timer_init(loop, &checker->alive);
     checker->alive.data = checker;
     return uv_timer_start(&checker->alive, on_watchdog_timer, 0, (uint64_t)IPC_ALIVE_S * 1000);
@@ -343,6 +353,7 @@ static void close_all(struct checker *checker)
     tasks_end(&checker->tasks);
     pools_close(&checker->pools);
     hook_close(&checker->programs.hook);
+    unit_watch_close(&checker->programs.unit_watch);
     services_close(&checker->programs.services);
     fetcher_close(checker->fetcher);
     channel_close(&checker->engine);

@@ -64,7 +64,8 @@ static bool service_is_valid(const void *message)
 
     return name_is_valid(service->vip) && service->state > IPC_SERVICE_UNKNOWN &&
            service->state < IPC_SERVICE_STATE_COUNT &&
-           text_is_valid(service->detail, sizeof(service->detail));
+           text_is_valid(service->detail, sizeof(service->detail)) &&
+           text_is_valid(service->unit, sizeof(service->unit));
 }
 
 static bool hook_result_is_valid(const void *message)

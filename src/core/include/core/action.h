@@ -123,7 +123,7 @@ enum action_type {
     X(DRAINED, "drained", "this node is drained")                                                  \
     X(CHECK_FALLING, "check_failing", "a check has begun to fail on this node too")                \
     X(DELAYED, "preempt_delay", "preempt_delay has not ended")                                     \
-    X(SERVICE_FAILED, "service_failed", "the service failed to start or stop")                     \
+    X(SERVICE_FAILED, "service_failed", "the service failed")                                      \
     X(SERVICE_STARTED, "service_started", "the service is running")                                \
     X(PRESERVED_HERE, "kept_here", "this node keeps serving its open connections")                 \
     X(PRESERVED_ELSEWHERE, "kept_elsewhere", "a former holder still serves connections")           \

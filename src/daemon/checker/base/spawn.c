@@ -198,6 +198,7 @@ struct spawn {
     pid_t pid;      /* the subreaper */
     bool is_killed; /* `ended` must not be called any more */
     unsigned *lingering;
+    char *whole_output; /* see spawn_plan.output */
     size_t output_bytes;
     size_t length;
     bool line_is_whole;
@@ -265,9 +266,11 @@ static bool read_output(struct spawn *spawn)
 
     while ((count = read(spawn->output_fd, bytes, sizeof(bytes))) > 0) {
         capture_line(spawn, bytes, (size_t)count);
-        spawn->output_bytes += (size_t)count;
-        if (spawn->output_bytes > SPAWN_OUTPUT_MAX)
+        if (spawn->output_bytes + (size_t)count > SPAWN_OUTPUT_MAX)
             return false;
+        if (spawn->whole_output != NULL)
+            memcpy(spawn->whole_output + spawn->output_bytes, bytes, (size_t)count);
+        spawn->output_bytes += (size_t)count;
     }
     if (count == 0)
         (void)uv_poll_stop(&spawn->output);
@@ -276,6 +279,8 @@ static bool read_output(struct spawn *spawn)
 
 static void report_end(struct spawn *spawn, enum spawn_end end, int number)
 {
+    if (spawn->whole_output != NULL)
+        spawn->whole_output[spawn->output_bytes] = '\0';
     secret_hide(spawn->line);
     ipc_text_set(spawn->line, IPC_DETAIL_MAX, spawn->line);
     spawn->ended(spawn->arg, end, number, spawn->line);
@@ -378,7 +383,10 @@ int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **r
 
     if (spawn == NULL)
         return -ENOMEM;
-    *spawn = (struct spawn){.lingering = plan->lingering, .ended = plan->ended, .arg = plan->arg};
+    *spawn = (struct spawn){.lingering = plan->lingering,
+                            .whole_output = plan->output,
+                            .ended = plan->ended,
+                            .arg = plan->arg};
     int error = fork_subreaper(spawn, plan);
     if (error != 0)
         free(spawn);

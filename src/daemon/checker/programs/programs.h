@@ -4,8 +4,10 @@
 
 #include "programs/hook.h"
 #include "programs/services.h"
+#include "programs/unit_watch.h"
 
 struct programs {
     struct hook hook;
     struct services services;
+    struct unit_watch unit_watch;
 };

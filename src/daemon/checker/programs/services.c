@@ -19,8 +19,6 @@
 #define QUICK_RETRY_MS    250
 #define QUICK_RETRIES_MAX 4
 
-#define SYSTEMCTL "/usr/bin/systemctl"
-
 /* systemctl and its options, the units, and NULL. */
 #define WORDS_MAX (4 + CONF_ARGUMENTS_MAX + 1)
 
@@ -34,15 +32,41 @@ struct job {
     void *arg;
 };
 
-static const char *const environment[] = {"PATH=" SCRIPT_PATH, "LC_ALL=C", NULL};
+const char *const systemctl_environment[] = {"PATH=" SCRIPT_PATH, "LC_ALL=C", NULL};
 
-static void report(struct service *service, enum ipc_service_state state, const char *detail)
+static void send_state(const struct service *service, enum ipc_service_state state,
+                       const char *detail, const char *unit)
 {
     struct ipc_service message = {.type = IPC_CHECKER_SERVICE, .state = state};
 
     ipc_text_set(message.vip, sizeof(message.vip), service->vip);
     ipc_text_set(message.detail, sizeof(message.detail), detail);
+    ipc_text_set(message.unit, sizeof(message.unit), unit);
     (void)ipc_send(service->services->engine, &message);
+}
+
+static void report(const struct service *service, enum ipc_service_state state, const char *detail)
+{
+    send_state(service, state, detail, "");
+}
+
+void services_report_units(struct service *service, enum unit_condition condition, const char *unit)
+{
+    static const char *const phrases[] = {[UNIT_LOOPING] = "keeps crashing",
+                                          [UNIT_STOPPED] = "has stopped",
+                                          [UNIT_FAILED] = "has failed"};
+    const bool was_down = service->is_down;
+    char detail[IPC_DETAIL_MAX];
+
+    service->is_down = condition != UNIT_UP;
+    if (service->is_down) {
+        (void)snprintf(detail, sizeof(detail), "%.72s %s", unit, phrases[condition]);
+        if (!was_down)
+            log_warning("vip %s: %s; the VIP stays on this node", service->vip, detail);
+        send_state(service, IPC_SERVICE_FAILED, detail, unit);
+    } else if (was_down) {
+        report(service, IPC_SERVICE_STARTED, "");
+    }
 }
 
 static const struct conf_vip *find_vip(const struct conf *conf, const char *name)
@@ -131,7 +155,7 @@ static int run_systemctl(struct services *services, const struct job *job, struc
 {
     const char *words[WORDS_MAX] = {SYSTEMCTL, "--no-ask-password"};
     const struct spawn_plan plan = {.arguments = words,
-                                    .environment = environment,
+                                    .environment = systemctl_environment,
                                     .spares_descendants = true,
                                     .lingering = &services->lingering,
                                     .ended = job->ended,
@@ -160,6 +184,15 @@ static void kill_systemctl(struct service *service)
     service->spawn = NULL;
 }
 
+/* Ends a service whose units other VIPs still need. Those VIPs report any failure from now on. */
+static void leave_to_other_vips(struct service *service, bool had_failed)
+{
+    service->may_run = false;
+    service->failed = false;
+    if (had_failed)
+        report(service, IPC_SERVICE_STOPPED, "");
+}
+
 static void start_or_stop(struct service *service)
 {
     const struct conf *conf = &service->services->setup->conf;
@@ -169,6 +202,9 @@ static void start_or_stop(struct service *service)
     kill_systemctl(service);
     if (section == NULL)
         return;
+    const bool had_failed = service->failed || service->is_down;
+    service->history = (struct unit_history){0};
+    service->is_down = false;
     job.units = &section->services;
     job.waits = service->wanted || conf_vip_stop_wait_ns(section) != 0;
     if (service->wanted) {
@@ -184,7 +220,7 @@ static void start_or_stop(struct service *service)
     else if (error < 0)
         note_failure(service, strerror(-error));
     else if (service->spawn == NULL)
-        service->may_run = false; /* other VIPs still need all of its units */
+        leave_to_other_vips(service, had_failed);
 }
 
 static void on_retry(uv_timer_t *timer)

@@ -6,13 +6,19 @@
  * them to stop.
  *
  * A failed start is retried while this node holds the VIP. A unit that exits on its own is left to
- * systemd (Restart=).
+ * systemd (Restart=), and unit_watch reports it if it stays down.
  */
 #pragma once
+
+#include "programs/unit_state.h"
 
 #include "ipc/checker.h"
 
 #include <uv.h>
+
+#define SYSTEMCTL "/usr/bin/systemctl"
+
+extern const char *const systemctl_environment[];
 
 struct spawn;
 
@@ -24,8 +30,10 @@ struct service {
     uint32_t units_hash; /* hash of the unit names at the last start or stop */
     bool failed;         /* the last start or stop failed */
     bool may_run;        /* a start was requested and has not failed; no stop has succeeded since */
-    unsigned quick_retries; /* retries of a failed stop since the last start */
-    struct spawn *spawn;    /* the running systemctl, or NULL */
+    unsigned quick_retries;      /* retries of a failed stop since the last start */
+    struct spawn *spawn;         /* the running systemctl, or NULL */
+    struct unit_history history; /* since the last start */
+    bool is_down;                /* a unit has started, but has since been reported as down */
 };
 
 struct services {
@@ -52,6 +60,11 @@ void services_set_held(struct services *services, const struct ipc_held *held);
 /* Starts and stops units according to the VIPs that this node holds, and stops units that a reload
  * has removed. `setup` must stay valid until the next call has returned. */
 void services_apply(struct services *services, const struct ipc_setup *setup);
+
+/* Reports the condition of a service that has started. Unless that is UNIT_UP, `unit` names the
+ * unit that is down. */
+void services_report_units(struct service *service, enum unit_condition condition,
+                           const char *unit);
 
 /* Returns a bit for each released VIP whose next holder must still wait, because one of its units
  * is stopping or could not be stopped. */

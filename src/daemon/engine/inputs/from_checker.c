@@ -89,6 +89,7 @@ void from_checker_service(void *arg, const struct ipc_service *service)
     const bool failed = note->vip == id && note->state == IPC_SERVICE_FAILED;
     *note = (struct service_status){.vip = id, .state = service->state};
     memcpy(note->detail, service->detail, sizeof note->detail);
+    memcpy(note->unit, service->unit, sizeof note->unit);
     if (service->state == IPC_SERVICE_FAILED && !failed)
         report_service(engine, (uint8_t)vip, REASON_SERVICE_FAILED);
     else if (service->state == IPC_SERVICE_STARTING && failed)

@@ -52,6 +52,7 @@ struct service_status {
     uint32_t vip;   /* id of the VIP; detects a slot that a reload has reused */
     uint32_t state; /* enum ipc_service_state */
     char detail[IPC_DETAIL_MAX];
+    char unit[CONF_UNIT_MAX + 1]; /* see ipc_service.unit */
 };
 
 /* Starts reading `fd`, which the caller still owns and which may be -1. Returns 0 or -errno. `link`

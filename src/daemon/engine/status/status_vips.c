@@ -140,6 +140,7 @@ static void pack_service(const struct engine *engine, uint8_t index, struct pack
     pack_key_text(pack, STATUS_KEY(service, state),
                   states[is_heard ? note->state : IPC_SERVICE_UNKNOWN]);
     pack_key_text(pack, STATUS_KEY(service, detail), is_heard ? text_or_nil(note->detail) : NULL);
+    pack_key_text(pack, STATUS_KEY(service, unit), is_heard ? text_or_nil(note->unit) : NULL);
     pack_end(pack);
 }
 

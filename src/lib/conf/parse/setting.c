@@ -409,8 +409,8 @@ static bool is_unit(const char *text)
     const char *type = strrchr(text, '.');
     const size_t length = strlen(text);
 
-    return length < 256 && text[0] != '-' && strspn(text, allowed) == length && type != NULL &&
-           type != text && type[1] != '\0';
+    return length <= CONF_UNIT_MAX && text[0] != '-' && strspn(text, allowed) == length &&
+           type != NULL && type != text && type[1] != '\0';
 }
 
 static int parse_unit(struct conf_input *in)

@@ -31,6 +31,7 @@
 #define CONF_POOLS_MAX        8
 #define CONF_ROUTES_MAX       64   /* total for all VIPs */
 #define CONF_NOTIFIES_MAX     160  /* total for all VIPs */
+#define CONF_UNIT_MAX         255  /* the name of a systemd unit */
 #define CONF_ARGUMENTS_MAX    64   /* per check or hook, including the program */
 #define CONF_WORDS_BYTES      8192 /* text of all checks and the hook */
 #define CONF_PRIORITY_DEFAULT 100

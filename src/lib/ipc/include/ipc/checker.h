@@ -59,7 +59,7 @@ enum ipc_service_state {
     IPC_SERVICE_STARTING,
     IPC_SERVICE_STARTED,
     IPC_SERVICE_STOPPED,
-    IPC_SERVICE_FAILED, /* systemd refused the start, or the unit failed */
+    IPC_SERVICE_FAILED, /* a start or stop has failed, or a started unit is down */
     IPC_SERVICE_STATE_COUNT,
 };
 
@@ -70,8 +70,11 @@ struct ipc_service {
     char vip[CONF_NAME_MAX + 1];
     uint32_t state; /* enum ipc_service_state */
     char detail[IPC_DETAIL_MAX];
+    char unit[CONF_UNIT_MAX + 1]; /* the unit that is down after it had started, or empty */
 };
-_Static_assert(sizeof(struct ipc_service) == CONF_NAME_MAX + 1 + 8 + IPC_DETAIL_MAX, "no padding");
+_Static_assert(sizeof(struct ipc_service) ==
+                   CONF_NAME_MAX + 1 + 8 + IPC_DETAIL_MAX + CONF_UNIT_MAX + 1,
+               "no padding");
 
 /* Exit codes and output prefixes of a hook that moves addresses; see vipgossip.conf(5). With
  * IPC_HOOK_NOT_MOVED the output may begin with "wait=SECONDS ". A "found=" prefix may follow. */

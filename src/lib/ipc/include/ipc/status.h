@@ -42,7 +42,7 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 #define STATUS_RELAYED "relayed via " /* begins a node's `path`; the relay's name follows */
 
 /* clang-format off */
-#define STATUS_service(X) X(TEXT, state) X(TEXT, detail)
+#define STATUS_service(X) X(TEXT, state) X(TEXT, detail) X(TEXT, unit)
 #define STATUS_route(X)   X(NAME, route) X(TEXT, error)
 #define STATUS_silence(X) X(TEXT, node) X(NUMBER, count) X(NUMBER, last_ms) X(NUMBER, length_ms)
 

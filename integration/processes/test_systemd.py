@@ -317,27 +317,27 @@ def with_polkit(request):
 
 
 def polkit_command():
-    """What the manual has people type, for haproxy.service."""
+    """What the manual has people type, for nginx.service."""
     text = (paths.ROOT / "docs" / "CONFIGURE.md").read_text()
     return re.search(r"^cat >/etc/polkit-1/.*?^END$", text, re.M | re.S).group(0)
 
 
 def test_a_unit_follows_the_vip_once_polkit_has_the_rule_of_the_manual(make_machine, with_polkit):
     """It is refused before, and the doctor names the same rule."""
-    machine = make_machine(files={"etc/systemd/system/haproxy.service": SERVICE},
-                           lower=with_polkit, vip={"service": "haproxy.service"})
+    machine = make_machine(files={"etc/systemd/system/nginx.service": SERVICE},
+                           lower=with_polkit, vip={"service": "nginx.service"})
 
     def wait_service(state, active, what):
         machine.cluster.wait_until(
             lambda: (machine.facts()["vips"][0]["service"]["state"],
-                     machine.run("is-active", "haproxy").strip()) == (state, active), what, 60)
+                     machine.run("is-active", "nginx").strip()) == (state, active), what, 60)
 
     machine.run("start", "dbus.socket")
     machine.cluster.wait_until(
         lambda: "authentication required" in " ".join(machine.facts()["problems"]),
         "status says that systemd has refused", 60)
     missing = machine.doctor("units")
-    assert missing["result"] == "fail" and "haproxy.service" in missing["detail"], missing
+    assert missing["result"] == "fail" and "nginx.service" in missing["detail"], missing
     assert "/etc/polkit-1/rules.d/50-vipgossip.rules" in missing["remedy"]
     assert "polkit.addRule(" in missing["remedy"]
     assert machine.call("sh", "-c", polkit_command()).returncode == 0
@@ -348,7 +348,7 @@ def test_a_unit_follows_the_vip_once_polkit_has_the_rule_of_the_manual(make_mach
     assert machine.call("vipgossip", "undrain").returncode == 0
     wait_service("started", "active", "the unit runs again")
     machine.run("stop", "vipgossipd")
-    assert machine.run("is-active", "haproxy").strip() == "inactive"
+    assert machine.run("is-active", "nginx").strip() == "inactive"
 
 
 def test_the_unit_for_programs_as_root_calls_one_at_a_time_and_in_order(make_machine):

@@ -59,20 +59,25 @@ static void handle_discovery(struct core *core, const struct event *event)
         conflict_freed(core, vip);
 }
 
+static void start_delays(struct core *core, uint64_t recovered_checks)
+{
+    for (uint8_t vip = 0; recovered_checks != 0 && vip < core->config.vip_count; vip++)
+        if ((health_checks(core, vip) & recovered_checks) != 0)
+            vip_start_delay(core, vip);
+}
+
 static void handle_drain(struct core *core, const struct event *event)
 {
     core->drained = event->drain.all;
     core->drained_vips = event->drain.vips;
     preserve_drain(core, event->drain.ordered, event->drain.preserve_ns);
+    start_delays(core, health_clear_failures(core, event->drain.undrained));
 }
 
 static void handle_check(struct core *core, const struct event *event)
 {
-    if (!health_result(core, event->check.check, event->check.passed, event->check.is_final))
-        return;
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
-        if ((health_checks(core, vip) & BIT(event->check.check)) != 0)
-            vip_start_delay(core, vip);
+    if (health_result(core, event->check.check, event->check.passed, event->check.is_final))
+        start_delays(core, BIT(event->check.check));
 }
 
 static void handle_link_probe(struct core *core, const struct event *event)

@@ -187,7 +187,9 @@ void core_view_check(const struct core *core, uint8_t check, struct mono now,
     *ret = (struct check_view){.state = health->state,
                                .since_ns = mono_elapsed(now, health->since),
                                .has_result = health->heard.ns != 0,
-                               .streak = health->streak,
+                               .streak = health_streak(core, check),
+                               .runs = health_runs(core, check),
+                               .runs_since = health_runs_since(core, check),
                                .decides = health_decides(core, check)};
 }
 

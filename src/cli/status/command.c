@@ -397,8 +397,10 @@ static void print_nodes(const struct snapshot *facts, const struct style *style)
 
 static void add_check_state(struct table *table, const struct snapshot_check *check)
 {
-    if (check->ok == TRUTH_YES)
-        table_add(table, COLOUR_NONE, "ok");
+    if (check->ok == TRUTH_YES && check->running == TRUTH_NO)
+        table_add(table, COLOUR_NONE, "not running");
+    else if (check->ok == TRUTH_YES)
+        table_add(table, COLOUR_NONE, "%s", check->starting ? "starting" : "ok");
     else if (problems_is_normal_failure(check))
         table_add(table, COLOUR_NONE, "%s", check->role ? "not here" : "failed");
     else if (check->streak > 0)
@@ -441,7 +443,8 @@ static void print_checks(const struct snapshot *facts, const struct style *style
     (void)fputc('\n', style->out);
     table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_CHECK (check, facts) {
-        const char *detail = snapshot_text_or(check->detail, "");
+        const char *detail = snapshot_text_or(
+            check->detail, check->running == TRUTH_NO ? "runs only on the holder" : "");
         table_add(&table, COLOUR_NONE, "%s", check->name);
         table_add(&table, COLOUR_NONE, "%s", snapshot_text_or(check->kind, "-"));
         add_check_state(&table, check);

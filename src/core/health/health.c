@@ -3,6 +3,7 @@
  * health: tracks check results. A failed check makes the node unhealthy for the VIPs that it
  * covers, unless it has a weight, which changes the priority, or a role, which decides where the
  * VIPs belong. A new check must pass `rise` times before the node claims anything [SPEC R55..R57].
+ * A holder_only check starts as ok, and keeps its state while this node is a standby [SPEC R165].
  */
 #include "health/health.h"
 
@@ -36,6 +37,36 @@ static bool applies_to(const struct core_check *check, uint8_t vip)
 static bool is_role(const struct core *core, uint8_t check)
 {
     return (core->config.roles & BIT(check)) != 0;
+}
+
+static bool is_holder_only(const struct core *core, uint8_t check)
+{
+    return (core->config.holder_only & BIT(check)) != 0;
+}
+
+struct mono health_runs_since(const struct core *core, uint8_t check)
+{
+    if (!is_holder_only(core, check))
+        return core->started_at;
+    struct mono since = MONO_NEVER;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        if (core->arbiters[vip].state == VIP_HOLDING &&
+            applies_to(&core->config.checks[check], vip))
+            since = mono_min(since, core->arbiters[vip].held_since);
+    return since;
+}
+
+bool health_runs(const struct core *core, uint8_t check)
+{
+    return health_runs_since(core, check).ns != MONO_NEVER.ns;
+}
+
+uint8_t health_streak(const struct core *core, uint8_t check)
+{
+    const struct health *health = &core->health[check];
+    const bool is_outdated =
+        is_holder_only(core, check) && mono_before(health->heard, health_runs_since(core, check));
+    return is_outdated ? 0 : health->streak;
 }
 
 bool health_decides(const struct core *core, uint8_t check)
@@ -88,10 +119,11 @@ struct health_trend health_trend(const struct core *core, uint64_t checks)
     struct health_trend ret = {0};
     EACH_BIT (check, checks) {
         const struct health *health = &core->health[check];
+        const bool is_turning = health_streak(core, check) > 0;
         if (effective_state(health) == CHECK_OK)
-            *(health->streak > 0 ? &ret.falling : &ret.passing) |= BIT(check);
+            *(is_turning ? &ret.falling : &ret.passing) |= BIT(check);
         else if (health->state == CHECK_FAILED)
-            *(health->streak > 0 ? &ret.rising : &ret.failing) |= BIT(check);
+            *(is_turning ? &ret.rising : &ret.failing) |= BIT(check);
     }
     return ret;
 }
@@ -154,8 +186,9 @@ void health_reload(struct core *core, const struct core_reload *reload, bool are
 {
     for (uint8_t check = 0; check < CHECKS_MAX; check++) {
         const bool is_empty = core->config.checks[check].rise == 0;
+        const bool starts_ok = is_empty || is_holder_only(core, check);
         if ((reload->checks & BIT(check)) != 0)
-            core->health[check] = (struct health){.state = is_empty ? CHECK_OK : CHECK_UNKNOWN,
+            core->health[check] = (struct health){.state = starts_ok ? CHECK_OK : CHECK_UNKNOWN,
                                                   .trusted = are_trusted,
                                                   .since = core->now};
     }
@@ -188,6 +221,9 @@ bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
     const struct core_check *config = &core->config.checks[check];
     struct health *health = &core->health[check];
     enum check_state result = passed ? CHECK_OK : CHECK_FAILED;
+    if (!health_runs(core, check))
+        return false; /* the service may already be stopping, after a planned move */
+    health->streak = health_streak(core, check);
     health->heard = core->now;
     if (result == effective_state(health)) {
         health->streak = 0;
@@ -201,6 +237,21 @@ bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
                : is_final || health->streak >= fall_of(config, health))
         set_state(core, check, result, passed ? REASON_CHECK_OK : REASON_CHECK_FAILED);
     return had_failed && health->state == CHECK_OK && !is_role(core, check);
+}
+
+uint64_t health_clear_failures(struct core *core, uint64_t vips)
+{
+    uint64_t checks = 0;
+    uint64_t cleared = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        checks |= (vips & BIT(vip)) != 0 ? health_checks(core, vip) : 0;
+    EACH_BIT (check, checks) {
+        if (core->health[check].state == CHECK_FAILED && !health_runs(core, check)) {
+            set_state(core, check, CHECK_OK, REASON_CHECK_CLEARED);
+            cleared |= BIT(check);
+        }
+    }
+    return cleared;
 }
 
 /* Returns the time at which a check in the unknown state fails for lack of results. */

@@ -9,9 +9,18 @@ void health_reload(struct core *core, const struct core_reload *reload, bool are
 void health_recheck(struct core *core, uint8_t check);
 /* Applies a result. Returns true if the node has thereby recovered from a failure. */
 bool health_result(struct core *core, uint8_t check, bool passed, bool is_final);
+/* Ends the failures of the holder_only checks of these VIPs, unless the check is running and so can
+ * pass by itself. Returns the bitmask of the checks that it has cleared [SPEC R165]. */
+uint64_t health_clear_failures(struct core *core, uint64_t vips);
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 
+/* Do the check's results count? Those of a holder_only check do not on a standby [SPEC R165]. */
+bool health_runs(const struct core *core, uint8_t check);
+/* Returns since when they count, or MONO_NEVER. */
+struct mono health_runs_since(const struct core *core, uint8_t check);
+/* Returns how many results in a row have contradicted the check's state since then. */
+uint8_t health_streak(const struct core *core, uint8_t check);
 /* Does the check apply to a VIP that this node may hold? If not, its result counts for nothing: a
  * witness shares the others' configuration, but need not run their service. */
 bool health_decides(const struct core *core, uint8_t check);

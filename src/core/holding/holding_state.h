@@ -70,6 +70,7 @@ struct arbiter {
     uint8_t holder;      /* the holder last reported with CHANGE_HOLDER */
     uint8_t released_to; /* the successor, until it holds the VIP */
     struct mono settled_at; /* of the election; no planned move before then [SPEC R62] */
+    struct mono held_since; /* when `state` last became VIP_HOLDING */
     struct mono released_at;
     uint32_t successor_id; /* id of the successor (or this node) until `successor_until` */
     struct mono successor_until;

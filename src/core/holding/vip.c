@@ -96,6 +96,8 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     arbiter->reason = reason;
     if (arbiter->state == state)
         return;
+    if (state == VIP_HOLDING)
+        arbiter->held_since = core->now;
     uint8_t other =
         state == VIP_CLAIMING || state == VIP_HOLDING ? arbiter->holder : arbiter->released_to;
     struct change change = {.type = CHANGE_VIP,

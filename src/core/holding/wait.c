@@ -68,9 +68,10 @@ static uint64_t checks_to_confirm(const struct core *core, uint8_t vip)
     const uint8_t holder = holder_to_replace(core, vip);
     if (holder == NODE_NONE || election_tier(core, vip, holder) == TIER_DRAINED)
         return 0;
-    /* A check whose latest result has already failed needs no rerun. */
+    /* A check whose latest result has already failed needs no rerun, and a standby cannot run a
+     * holder_only check. */
     const struct health_trend trend = group_fitness(core, vip).checks;
-    uint64_t checks = trend.passing | trend.failing | trend.rising;
+    uint64_t checks = (trend.passing | trend.failing | trend.rising) & ~core->config.holder_only;
     EACH_BIT (check, checks) {
         const bool matters = core->config.checks[check].weight != 0 ||
                              election_tier(core, vip, holder) == TIER_UNHEALTHY;

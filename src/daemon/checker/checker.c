@@ -123,23 +123,30 @@ static void report_stops(const struct checker *checker)
     (void)ipc_send(checker->descriptors.keeper, &stops);
 }
 
+static void exit_with_error(struct checker *checker)
+{
+    checker->exit_code = 1;
+    uv_stop(&checker->loop);
+}
+
 /* Follows a change of the held VIPs, of their units, or of the configuration. */
 static void follow_services(struct checker *checker)
 {
+    const struct services *services = &checker->programs.services;
+    const struct holding holding = {services_held(services), services_starting(services)};
+
     report_stops(checker);
     unit_watch_update(&checker->programs.unit_watch);
+    if (tasks_follow(&checker->tasks, checker->setup, holding) < 0) {
+        log_error("the checker cannot start a check: out of memory");
+        exit_with_error(checker);
+    }
 }
 
 static void on_service_idle(void *arg)
 {
     follow_services(arg);
     exit_when_done(arg);
-}
-
-static void exit_with_error(struct checker *checker)
-{
-    checker->exit_code = 1;
-    uv_stop(&checker->loop);
 }
 
 static bool on_engine_message(void *arg)

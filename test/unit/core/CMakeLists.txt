@@ -13,7 +13,7 @@ vg_units(
   conflicts/verify_routed.c
   detection/reach_contact.c detection/suspicion.c
   discovery/join.c
-  health/swarm.c
+  health/health_holder_only.c health/swarm.c
   holding/address.c holding/arbiter_faults.c holding/arbiter_handover.c holding/preserve.c
   holding/preserve_plain.c holding/split_brain.c holding/start.c
   membership/gossip.c membership/incarnation.c

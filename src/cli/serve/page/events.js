@@ -44,7 +44,8 @@ const TITLES = {
     if (to === 'left') return ['idle', `${node} left`];
     return [{ dead: 'bad', alive: 'good' }[to] || 'idle', `${node} is ${to}`];
   },
-  check({ check, to }) {
+  check({ check, to, reason_code }) {
+    if (reason_code === 'check_cleared') return ['idle', `Failure of check ${check} cleared`];
     const [tone, verb] = { ok: ['good', 'passed'], failed: ['bad', 'failed'] }[to] || ['idle'];
     return [tone, `Check ${check} ${verb || 'has no result'}`];
   },

@@ -124,7 +124,8 @@ function pathLines() {
 }
 
 function checkState(check) {
-  if (check.ok) return badge('good', 'ok');
+  if (check.ok && check.running === false) return badge('idle', 'not running: holder only');
+  if (check.ok) return check.starting ? badge('idle', 'starting') : badge('good', 'ok');
   if (check.ok === null) return badge('idle', check.streak > 0 ? 'rising' : 'unknown');
   if (check.decides === false) return badge('idle', 'failed, with no effect here');
   if (check.weight > 0) return badge('idle', 'failed');

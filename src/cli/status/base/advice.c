@@ -128,6 +128,15 @@ static bool seems_prepared(const struct snapshot *facts)
     return facts->nodes_count > 1;
 }
 
+struct advice_text advice_clear_failure(const struct snapshot *facts, const char *node)
+{
+    return advice_format(
+        "repair the checked service on %s, but leave it stopped; then %s. The check "
+        "runs only on the holder, so its failure counts until then, or until the "
+        "daemon restarts or the node holds the VIP and passes the check",
+        node, advice_run(facts, RUN_TOOL("undrain"), node).text);
+}
+
 struct advice_text advice_migrate(const struct snapshot *facts)
 {
     const struct advice_text prepare =

@@ -128,7 +128,9 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
     problems_add(view, PROBLEM(status, "check_failed"), "check %s %s on %s: %s", check->name,
                  is_recovering ? "is recovering" : "failed", view->self, check->detail);
     problems_blame_check(view, check->name);
-    if (is_recovering)
+    if (check->running == TRUTH_NO)
+        problems_remedy(view, "%s", advice_clear_failure(view->facts, view->self).text);
+    else if (is_recovering)
         problems_remedy(view, "wait until it has passed `rise` times in a row");
     else if (check->weight > 0)
         problems_remedy(view,
@@ -137,7 +139,7 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
                         "raise this node's priority instead",
                         view->self, (int)check->weight);
     else
-        problems_remedy(view, "repair the checked service; the check recovers by itself%s",
+        problems_remedy(view, "repair the checked service, so that the check passes again%s",
                         check->weight < 0
                             ? ". If it fails on purpose, lower this node's priority instead"
                             : "");

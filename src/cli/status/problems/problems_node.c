@@ -460,6 +460,15 @@ static int64_t find_failed_weight(const struct view *view, const struct snapshot
     return 0;
 }
 
+/* Returns whether the node's failed check is one that no longer runs there. */
+static bool failed_as_holder(const struct view *view, const struct snapshot_node *node)
+{
+    EACH_CHECK (check, view->facts)
+        if (snapshot_equals(check->name, node->failed_check))
+            return check->holder_only && !holds_checked_vip(view, node, check);
+    return false;
+}
+
 /* A node that is cut off from one VIP's network reports the rest of that group as unhealthy. */
 static bool is_only_cut_off(const struct view *view, const struct snapshot_node *node)
 {
@@ -498,9 +507,12 @@ void problems_find_health(const struct view *view, const struct snapshot_node *n
                      node->failed_check != NULL ? " failed" : "");
         problems_blame_check(view, node->failed_check);
     }
-    problems_remedy(view, "%s, and fix the check%s that it names",
-                    advice_run(view->facts, RUN_STATUS, node->name).text,
-                    is_grouped(view, vips) ? " or interface" : "");
+    if (failed_as_holder(view, node))
+        problems_remedy(view, "%s", advice_clear_failure(view->facts, node->name).text);
+    else
+        problems_remedy(view, "%s, and fix the check%s that it names",
+                        advice_run(view->facts, RUN_STATUS, node->name).text,
+                        is_grouped(view, vips) ? " or interface" : "");
 }
 
 /* Returns whether a live peer hears none of the other live nodes, which suggests a fault on that

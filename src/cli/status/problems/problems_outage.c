@@ -21,6 +21,13 @@ static struct advice_text advise_repair(const struct view *view, const struct sn
 {
     const char *node = snapshot_text_or(vip->holder, "a candidate");
 
+    if (check != NULL && check->holder_only && vip->holder == NULL)
+        return advice_clear_failure(view->facts, ADVICE_EACH);
+    if (check != NULL && check->holder_only)
+        return advice_format(
+            "repair the checked service on %s, and start it there. If it is repaired on another "
+            "node, %s",
+            node, advice_run(view->facts, RUN_TOOL("undrain"), "that node").text);
     if (check != NULL && check->ok == TRUTH_NO && check->decides != TRUTH_NO &&
         check->detail != NULL)
         return advice_format("repair the checked service (result on %s: %s)", view->self,

@@ -102,6 +102,7 @@ enum action_type {
     X(CHECK_OK, "check_passed", "the check passed")                                                \
     X(CHECK_FAILED, "check_failed", "the check failed")                                            \
     X(CHECK_SILENT, "check_no_result", "the check has had no result for too long")                 \
+    X(CHECK_CLEARED, "check_cleared", "the failure was cleared")                                   \
     X(SWARM_DRAINED, "swarm_drained", "drained in the swarm")                                      \
     X(SWARM_PAUSED, "swarm_paused", "paused in the swarm")                                         \
     X(SWARM_ACTIVE, "swarm_active", "active in the swarm again")                                   \

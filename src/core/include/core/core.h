@@ -87,6 +87,7 @@ struct core_config {
     uint64_t first_result_ns; /* a check fails if its first result takes longer */
     struct core_check checks[CHECKS_MAX];
     uint64_t roles;            /* bitmask of role checks, which have no weight */
+    uint64_t holder_only;      /* bitmask of checks that run only on a holder [SPEC R165] */
     uint64_t rise_at_once;     /* bitmask of checks that ignore `rise` at startup */
     uint64_t swarm_max_age_ns; /* the maximum age of a manager's swarm report */
     /* Returns true if the encoded record fits into a datagram. Must be a pure function. */

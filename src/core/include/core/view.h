@@ -96,7 +96,9 @@ struct check_view {
     bool has_result;   /* if false, CHECK_FAILED means that the check timed out */
     /* consecutive results that contradict the state; for CHECK_UNKNOWN, consecutive successes */
     uint8_t streak;
-    bool decides; /* it applies to a VIP that this node may hold */
+    bool decides;           /* it applies to a VIP that this node may hold */
+    bool runs;              /* false for a holder_only check on a standby [SPEC R165] */
+    struct mono runs_since; /* MONO_NEVER unless it runs */
 };
 
 struct core_counters {

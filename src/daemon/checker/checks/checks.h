@@ -11,6 +11,12 @@ struct fetcher;
 struct task;
 struct watchers;
 
+/* What holder_only checks follow. Each field has one bit per VIP. */
+struct holding {
+    uint32_t held;     /* the VIP is on this host */
+    uint32_t starting; /* its units are being started */
+};
+
 struct tasks {
     uv_loop_t *loop;
     struct fetcher *fetcher;
@@ -24,6 +30,10 @@ struct tasks {
 /* Ends the tasks of removed checks and starts those of new ones; unchanged checks keep their
  * schedule and state. `setup` must stay valid until the next call returns. Returns 0 or -ENOMEM. */
 int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup);
+
+/* Starts and ends the tasks of holder_only checks. Call this after tasks_configure(), and whenever
+ * `holding` may have changed. Returns 0 or -ENOMEM. */
+int tasks_follow(struct tasks *tasks, const struct ipc_setup *setup, struct holding holding);
 
 /* Passes a reply from the gateway process to the gateway checks. */
 void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer);

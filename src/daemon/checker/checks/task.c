@@ -37,12 +37,18 @@ static void start_in(struct task *task, uint64_t wait_ms)
     (void)uv_timer_start(&task->due, on_due, wait_ms, 0);
 }
 
+static bool is_in_start_period(const struct task *task)
+{
+    return task->takeover_ns != 0 && uv_hrtime() - task->takeover_ns < task->check->start_period_ns;
+}
+
 /* Returns the time between two runs. After startup, the node claims no VIP until its checks have
- * passed `rise` times, so a passing check runs at least once a second until then [SPEC R55]. */
+ * passed `rise` times, so a passing check runs at least once a second until then [SPEC R55]. The
+ * same holds in the start period, since failures count only from the first success. */
 static uint64_t interval_ns(const struct task *task)
 {
     const uint64_t interval_ns = task->check->interval_ns;
-    const bool rises = !task->has_risen && task->pass_count > 0;
+    const bool rises = (!task->has_risen && task->pass_count > 0) || is_in_start_period(task);
 
     return rises && interval_ns > RISE_INTERVAL_NS ? RISE_INTERVAL_NS : interval_ns;
 }
@@ -56,10 +62,21 @@ void task_schedule_next(struct task *task)
     start_in(task, past_ns < wait_ns ? (wait_ns - past_ns) / NS_PER_MS : 0);
 }
 
+/* Returns the outcome to report. While units are starting, a success may come from their previous
+ * run, which is still stopping after a quick move back. It then does not end the start period. */
+static enum ipc_outcome apply_start_period(struct task *task, enum ipc_outcome outcome)
+{
+    if (outcome == IPC_OUTCOME_OK && task->holding.starting == 0)
+        task->takeover_ns = 0;
+    const bool has_failed = outcome != IPC_OUTCOME_OK && outcome != IPC_OUTCOME_UNKNOWN;
+    return has_failed && is_in_start_period(task) ? IPC_OUTCOME_STARTING : outcome;
+}
+
 void task_report(struct task *task, enum ipc_outcome outcome, const char *detail)
 {
-    struct ipc_result result = {
-        .type = IPC_CHECKER_RESULT, .outcome = outcome, .generation = task->generation};
+    struct ipc_result result = {.type = IPC_CHECKER_RESULT,
+                                .outcome = apply_start_period(task, outcome),
+                                .generation = task->generation};
 
     ipc_text_set(result.check, sizeof(result.check), task->check->name);
     ipc_text_set(result.detail, sizeof(result.detail), detail);
@@ -153,6 +170,17 @@ void task_run_now(struct task *task)
 {
     if (!task->running)
         start_in(task, 0);
+}
+
+void task_follow(struct task *task, struct holding holding)
+{
+    const struct holding before = task->holding;
+
+    task->holding = holding;
+    if ((holding.held & ~before.held) != 0 || (holding.starting & ~before.starting) != 0)
+        task->takeover_ns = uv_hrtime();
+    if (before.starting != 0 && holding.starting == 0)
+        task_run_now(task);
 }
 
 void task_run_within(struct task *task, uint64_t wait_ns)

@@ -44,7 +44,9 @@ struct task {
     enum ipc_outcome timeout_outcome; /* see task_set_timeout_result() */
     char timeout_detail[IPC_DETAIL_MAX];
     bool reports_swarm;
-    struct task *next; /* in the list of ended tasks */
+    struct holding holding; /* holder_only: of the check's VIPs */
+    uint64_t takeover_ns;   /* holder_only: when the start period began; 0 after a success */
+    struct task *next;      /* in the list of ended tasks */
 };
 
 /* Returns a task whose first run is due at once, or NULL if out of memory. */
@@ -55,6 +57,10 @@ void task_schedule_next(struct task *task);
 /* Returns the first word of the check's target: a URL, an address, a name or a path. */
 const char *task_target(const struct task *task);
 uint64_t task_timeout_ms(const struct task *task);
+
+/* Tells a holder_only check the state of its VIPs. A takeover, or a start of their units, begins
+ * the start period [SPEC R165]. */
+void task_follow(struct task *task, struct holding holding);
 
 /* Starts a run now, unless one is in progress. */
 void task_run_now(struct task *task);

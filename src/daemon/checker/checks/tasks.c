@@ -57,24 +57,28 @@ void tasks_free(struct tasks *tasks)
     }
 }
 
+static void end_task(struct tasks *tasks, unsigned check)
+{
+    struct task *task = tasks->running[check];
+
+    if (task == NULL)
+        return;
+    if (task->running && task->kind->stop != NULL)
+        task->kind->stop(task);
+    task->running = false;
+    if (task->kind->end != NULL)
+        task->kind->end(task);
+    uv_close((uv_handle_t *)&task->due, on_closed);
+    uv_close((uv_handle_t *)&task->timeout, on_closed);
+    task->next = tasks->ended;
+    tasks->ended = task;
+    tasks->running[check] = NULL;
+}
+
 void tasks_end(struct tasks *tasks)
 {
-    for (unsigned i = 0; i < CHECKS_MAX; i++) {
-        struct task *task = tasks->running[i];
-
-        if (task == NULL)
-            continue;
-        if (task->running && task->kind->stop != NULL)
-            task->kind->stop(task);
-        task->running = false;
-        if (task->kind->end != NULL)
-            task->kind->end(task);
-        uv_close((uv_handle_t *)&task->due, on_closed);
-        uv_close((uv_handle_t *)&task->timeout, on_closed);
-        task->next = tasks->ended;
-        tasks->ended = task;
-        tasks->running[i] = NULL;
-    }
+    for (unsigned i = 0; i < CHECKS_MAX; i++)
+        end_task(tasks, i);
 }
 
 static void configure(const struct tasks *tasks, struct task *task, const struct ipc_setup *setup,
@@ -105,6 +109,8 @@ int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup)
 
         if (check->kind == CONF_CHECK_NONE)
             continue; /* a reload can leave empty slots */
+        if (check->holder_only && unchanged[i] == NULL)
+            continue; /* see tasks_follow() */
         task = unchanged[i] != NULL ? unchanged[i] : task_new(tasks->loop, kinds[check->kind]);
         tasks->running[i] = task;
         if (task == NULL) {
@@ -119,6 +125,38 @@ int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup)
             task_schedule_next(task);
     }
     return result;
+}
+
+static int follow_check(struct tasks *tasks, const struct ipc_setup *setup, unsigned index,
+                        struct holding holding)
+{
+    const struct conf_check *check = &setup->conf.checks[index];
+    const uint32_t vips = conf_check_vips(&setup->conf, check);
+
+    if ((holding.held & vips) == 0) {
+        end_task(tasks, index);
+        return 0;
+    }
+    if (tasks->running[index] == NULL) {
+        tasks->running[index] = task_new(tasks->loop, kinds[check->kind]);
+        if (tasks->running[index] == NULL)
+            return -ENOMEM;
+        configure(tasks, tasks->running[index], setup, index);
+    }
+    task_follow(tasks->running[index],
+                (struct holding){holding.held & vips, holding.starting & vips});
+    return 0;
+}
+
+int tasks_follow(struct tasks *tasks, const struct ipc_setup *setup, struct holding holding)
+{
+    int error = 0;
+
+    tasks_free(tasks);
+    for (unsigned i = 0; error == 0 && i < setup->conf.check_count; i++)
+        if (setup->conf.checks[i].holder_only)
+            error = follow_check(tasks, setup, i, holding);
+    return error;
 }
 
 void tasks_run_now(struct tasks *tasks, const char *name)

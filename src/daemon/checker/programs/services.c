@@ -3,6 +3,7 @@
 
 #include "base/spawn.h"
 
+#include "common/bits.h"
 #include "common/name.h"
 #include "log/log.h"
 #include "script/script.h"
@@ -319,6 +320,31 @@ uint32_t services_pending(const struct services *services)
             pending |= UINT32_C(1) << vip;
     }
     return pending;
+}
+
+uint32_t services_held(const struct services *services)
+{
+    const struct conf *conf = &services->setup->conf;
+    uint32_t ret = 0;
+
+    EACH_BIT (vip, conf_vips(conf))
+        ret |= is_held(services, conf->vips[vip].name) ? UINT32_C(1) << vip : 0;
+    return ret;
+}
+
+uint32_t services_starting(const struct services *services)
+{
+    uint32_t ret = 0;
+
+    for (unsigned i = 0; i < VIPS_MAX; i++) {
+        const struct service *service = &services->all[i];
+        /* A retry does not count, or a unit that never starts would never fail its check. */
+        const bool is_starting = service->wanted && service->spawn != NULL && !service->failed;
+        const int vip = is_starting ? conf_vip_index(&services->setup->conf, service->vip) : -1;
+
+        ret |= vip >= 0 ? UINT32_C(1) << vip : 0;
+    }
+    return ret;
 }
 
 /* Hashes the VIP's list of units. Their order matters, as it does to systemctl. */

@@ -66,6 +66,10 @@ void services_apply(struct services *services, const struct ipc_setup *setup);
 void services_report_units(struct service *service, enum unit_condition condition,
                            const char *unit);
 
+/* These return a bit for each VIP that is on this host, and for each whose units are starting. */
+uint32_t services_held(const struct services *services);
+uint32_t services_starting(const struct services *services);
+
 /* Returns a bit for each released VIP whose next holder must still wait, because one of its units
  * is stopping or could not be stopped. */
 uint32_t services_pending(const struct services *services);

@@ -141,6 +141,7 @@ void convert_to_core(const struct conf *conf, uint8_t self, struct core_config *
 
         convert_check(&conf->checks[c], &ret->checks[c]);
         ret->rise_at_once |= conf->checks[c].rise_at_start ? 0 : UINT64_C(1) << c;
+        ret->holder_only |= conf->checks[c].holder_only ? UINT64_C(1) << c : 0;
         ret->roles |= conf->checks[c].role ? UINT64_C(1) << c : 0;
         if (conf->checks[c].kind == CONF_CHECK_DOCKER &&
             conf->checks[c].interval_ns + conf->checks[c].timeout_ns > ret->swarm_max_age_ns)

@@ -44,8 +44,6 @@ void failures_observe(struct engine *engine);
 bool failures_affect_holder(const struct engine *engine, uint8_t check);
 /* Returns true if the check fails on this node, and its failure is a fault. */
 bool failures_include_check(const struct engine *engine, uint8_t index);
-/* Returns a bit for each VIP that the check names, or for all if it names none. */
-uint64_t failures_checked_vips(const struct engine *engine, uint8_t check);
 /* Returns true if this node is drained for the check's VIPs, as services then often restart. */
 bool failures_are_expected(const struct engine *engine, uint8_t check);
 /* Forgets the VIPs, nodes and checks that a reload has changed. */

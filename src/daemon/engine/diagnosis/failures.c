@@ -150,19 +150,12 @@ void failures_observe(struct engine *engine)
         observe_check(engine, check);
 }
 
-uint64_t failures_checked_vips(const struct engine *engine, uint8_t check)
-{
-    const uint64_t named = engine->conf.checks[check].vips;
-
-    return named != 0 ? named : conf_vips(&engine->conf);
-}
-
 bool failures_are_expected(const struct engine *engine, uint8_t check)
 {
     const struct record *own = core_record(engine->core);
+    const uint32_t vips = conf_check_vips(&engine->conf, &engine->conf.checks[check]);
 
-    return (own->flags & RECORD_DRAINED) != 0 ||
-           (failures_checked_vips(engine, check) & ~(uint64_t)engine->requests.drain.vips) == 0;
+    return (own->flags & RECORD_DRAINED) != 0 || (vips & ~engine->requests.drain.vips) == 0;
 }
 
 void failures_forget(struct recent_failures *failures, const struct conf_change *reload)

@@ -27,12 +27,16 @@ void from_checker_result(void *arg, const struct ipc_result *result)
 
     if (!find_check(engine, result->check, result->generation, &event.check.check))
         return;
+    /* A run that ends after a move must not replace the text of the failure that caused it. */
+    if (engine->running && !engine_check(engine, event.check.check).runs)
+        return;
     struct check_status *note = &engine->inputs.checks[event.check.check];
+    note->is_starting = result->outcome == IPC_OUTCOME_STARTING;
     note->heard = true;
     note->is_error = result->outcome == IPC_OUTCOME_ERROR;
     note->heard_at = clock_now();
     memcpy(note->detail, result->detail, sizeof note->detail);
-    if (result->outcome != IPC_OUTCOME_UNKNOWN)
+    if (result->outcome != IPC_OUTCOME_UNKNOWN && !note->is_starting)
         step_feed(engine, &event);
 }
 

@@ -43,6 +43,7 @@ struct check_status {
     uint32_t since; /* the configuration generation in which the check last changed */
     bool heard;
     bool is_error;        /* the last result was IPC_OUTCOME_ERROR */
+    bool is_starting;     /* the last result was IPC_OUTCOME_STARTING */
     struct mono heard_at; /* the time of the last result */
     char detail[IPC_DETAIL_MAX];
 };

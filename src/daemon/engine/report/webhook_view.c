@@ -158,7 +158,7 @@ static void describe_check(const struct engine *engine, uint8_t index,
     const bool fails = failures_include_check(engine, index);
     const bool is_in_verdict =
         !check->role && check->weight == 0 &&
-        has_cause(engine, failures_checked_vips(engine, index), CAUSE_UNHEALTHY);
+        has_cause(engine, conf_check_vips(&engine->conf, check), CAUSE_UNHEALTHY);
 
     if (!view.decides || (view.state == CHECK_FAILED && !fails && !check->role))
         return;
@@ -169,7 +169,9 @@ static void describe_check(const struct engine *engine, uint8_t index,
         subject->condition = CONDITION_UNKNOWN;
     subject->incidents = describe_incidents(engine, &engine->diagnosis.failures.checks[index]);
     subject->is_muted = fails && (is_in_verdict || failures_are_expected(engine, index));
-    set_reason(subject, engine->inputs.checks[index].detail);
+    const bool is_cleared = view.state == CHECK_OK && !view.runs;
+    set_reason(subject, is_cleared ? reason_text(REASON_CHECK_CLEARED)
+                                   : engine->inputs.checks[index].detail);
 }
 
 /* A full record has no room to say so [SPEC F6]. If this node's is full, so is the peer's, and

@@ -5,12 +5,14 @@
  */
 #include "state.h"
 
-static void feed_core(struct engine *engine, uint64_t ordered, uint64_t preserve_ms)
+static void feed_core(struct engine *engine, uint64_t ordered, uint64_t undrained,
+                      uint64_t preserve_ms)
 {
     struct event event = {.type = EVENT_DRAIN,
                           .drain = {.all = engine->requests.drain.node,
                                     .vips = engine->requests.drain.vips,
                                     .ordered = ordered,
+                                    .undrained = undrained,
                                     .preserve_ns = preserve_ms * NS_PER_MS}};
 
     step_feed(engine, &event);
@@ -27,7 +29,7 @@ void drain_begin(struct engine *engine, const struct ipc_setup *setup)
 void drain_start(struct engine *engine)
 {
     if (engine->requests.drain.node || engine->requests.drain.vips != 0)
-        feed_core(engine, 0, 0);
+        feed_core(engine, 0, 0, 0);
 }
 
 void drain_reconfigure(struct engine *engine, uint32_t replaced)
@@ -90,7 +92,7 @@ const char *drain_set(void *arg, const struct drain_request *request, int64_t ui
     if (engine->running) {
         const uint64_t named = vip < 0 ? UINT64_MAX : UINT64_C(1) << vip;
 
-        feed_core(engine, drained ? named : 0, request->preserve_ms);
+        feed_core(engine, drained ? named : 0, drained ? 0 : named, request->preserve_ms);
     }
     return NULL;
 }

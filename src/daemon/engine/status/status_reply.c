@@ -67,10 +67,29 @@ static void pack_waits_for(const struct engine *engine, struct pack *pack)
     pack_key_text(pack, STATUS_KEY(top, waits_for_code), ipc_waits[code]);
 }
 
+/* A holder_only check shows no result from an earlier time as the holder, except for a failure that
+ * still counts. Its first result is due from the takeover on. */
+static void pack_last_result(const struct engine *engine, uint8_t index,
+                             const struct check_view *view, struct pack *pack)
+{
+    const struct check_status *note = &engine->inputs.checks[index];
+    const bool is_holder_only = engine->conf.checks[index].holder_only;
+    const bool is_outdated = is_holder_only && mono_before(note->heard_at, view->runs_since);
+    const bool has_detail = note->heard && (!is_outdated || view->state == CHECK_FAILED);
+    const struct mono heard_at = is_outdated ? view->runs_since : note->heard_at;
+
+    pack_key_text(pack, STATUS_KEY(check, detail), has_detail ? note->detail : NULL);
+    pack_key_uint_if(pack, STATUS_KEY(check, heard_ms), is_holder_only ? view->runs : note->heard,
+                     mono_elapsed(engine->now, heard_at) / NS_PER_MS);
+    pack_key_bool(pack, STATUS_KEY(check, error), has_detail && note->is_error);
+    pack_key_bool(pack, STATUS_KEY(check, running), view->runs);
+    pack_key_bool(pack, STATUS_KEY(check, starting),
+                  view->runs && (is_outdated || note->is_starting));
+}
+
 static void pack_check(const struct engine *engine, uint8_t index, struct pack *pack)
 {
     const struct conf_check *check = &engine->conf.checks[index];
-    const struct check_status *note = &engine->inputs.checks[index];
     struct check_view view;
 
     core_view_check(engine->core, index, engine->now, &view);
@@ -80,20 +99,18 @@ static void pack_check(const struct engine *engine, uint8_t index, struct pack *
                   conf_check_kind_name((enum conf_check_kind)check->kind));
     pack_key_bool_if(pack, STATUS_KEY(check, ok), view.state != CHECK_UNKNOWN,
                      view.state == CHECK_OK);
-    pack_key_text(pack, STATUS_KEY(check, detail), note->heard ? note->detail : NULL);
+    pack_last_result(engine, index, &view, pack);
     pack_key_uint(pack, STATUS_KEY(check, since_ms), view.since_ns / NS_PER_MS);
-    pack_key_uint_if(pack, STATUS_KEY(check, heard_ms), note->heard,
-                     mono_elapsed(engine->now, note->heard_at) / NS_PER_MS);
     pack_key_uint(pack, STATUS_KEY(check, streak), view.streak);
     pack_key_uint(pack, STATUS_KEY(check, interval_ms), check->interval_ns / NS_PER_MS);
     pack_key_uint(pack, STATUS_KEY(check, timeout_ms), check->timeout_ns / NS_PER_MS);
     pack_key_int(pack, STATUS_KEY(check, weight), check->weight);
     pack_key_bool(pack, STATUS_KEY(check, role), check->role);
+    pack_key_bool(pack, STATUS_KEY(check, holder_only), check->holder_only);
     pack_key_bool(pack, STATUS_KEY(check, decides), view.decides);
     pack_key_bool(pack, STATUS_KEY(check, on_holder), failures_affect_holder(engine, index));
     pack_key_bool(pack, STATUS_KEY(check, flapping),
                   flapping_lasts(&engine->diagnosis.failures.checks[index], engine->now));
-    pack_key_bool(pack, STATUS_KEY(check, error), note->is_error);
     /* empty if the check applies to all VIPs */
     status_pack_vip_names(engine, pack, STATUS_KEY(check, vips), check->vips);
     pack_end(pack);

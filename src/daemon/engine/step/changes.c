@@ -36,8 +36,8 @@ void changes_publish(struct engine *engine, const struct change *change)
 {
     const struct cause cause = moves_note(engine, change);
     char text[TEXT_MAX / 2] = "";
-    const char *detail =
-        change->type == CHANGE_CHECK ? engine->inputs.checks[change->check].detail : text;
+    const bool has_result = change->type == CHANGE_CHECK && change->reason != REASON_CHECK_CLEARED;
+    const char *detail = has_result ? engine->inputs.checks[change->check].detail : text;
 
     if (change->type == CHANGE_VIP && change->reason == REASON_LINK)
         text_link(&engine->inputs.interfaces[change->vip], text);

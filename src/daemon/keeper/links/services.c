@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * services: tells the checker which VIPs are held, so that it starts and stops their systemd units.
- * The checker is notified before an address is added and after it is removed.
+ * services: tells the checker which VIPs are held, so that it starts and stops their systemd units
+ * and holder_only checks. It is notified before an address is added and after it is removed.
  *
  * Two kinds of services get a grace period without their VIP: those left by a crash of the daemon,
  * and those that served an address of another program such as keepalived. They are never stopped
@@ -172,7 +172,7 @@ static uint32_t held_entry_of(const struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
 
-    if (section->services.count == 0 || keeper->services.grace_end_ns[vip] != 0)
+    if (keeper->services.grace_end_ns[vip] != 0)
         return 0;
     return is_held(keeper, vip) ? name_id(section->name) : IPC_ABSENT(name_id(section->name));
 }
@@ -191,11 +191,12 @@ static void send_list(struct keeper *keeper)
 
 void services_report(struct keeper *keeper)
 {
+    const uint32_t followed = conf_followed_vips(&keeper->conf);
     uint32_t held[VIPS_MAX] = {0};
 
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         keeper->services.grace_end_ns[vip] = grace_end_of(keeper, vip);
-        held[vip] = held_entry_of(keeper, vip);
+        held[vip] = (followed >> vip & 1) != 0 ? held_entry_of(keeper, vip) : 0;
     }
     if (!keeper->services.is_unsent && memcmp(held, keeper->services.reported, sizeof(held)) == 0)
         return;

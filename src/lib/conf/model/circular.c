@@ -35,11 +35,13 @@ bool conf_circular_host(const struct conf *conf, const struct conf_check *check,
     return ret[0] != '\0';
 }
 
-static bool depends_on(const struct conf *conf, const struct conf_vip *vip,
-                       const struct conf_check *check)
+/* Returns true if the VIP depends on the check, and a node that lacks the VIP runs it. */
+static bool is_run_by_standbys(const struct conf *conf, const struct conf_vip *vip,
+                               const struct conf_check *check)
 {
-    return check->vips == 0 ||
-           (check->vips & conf_vip_group(conf, (unsigned)(vip - conf->vips))) != 0;
+    const uint32_t group = conf_vip_group(conf, (unsigned)(vip - conf->vips));
+    const uint32_t checked = conf_check_vips(conf, check);
+    return (checked & group) != 0 && (!check->holder_only || (checked & ~group) != 0);
 }
 
 static void write_remedy(const struct conf *conf, const struct conf_check *check, uint8_t family,
@@ -61,7 +63,7 @@ bool conf_circular_match(const struct conf *conf, const struct conf_check *check
                          const struct conf_address *address, struct conf_circular *ret)
 {
     const struct conf_vip *vip = conf_find_vip(conf, address, "");
-    if (vip == NULL || !depends_on(conf, vip, check))
+    if (vip == NULL || !is_run_by_standbys(conf, vip, check))
         return false;
     (void)snprintf(ret->problem, sizeof(ret->problem),
                    "check \"%s\" connects to the VIP %s, so every node tests the holder, and no "

@@ -186,6 +186,9 @@ const struct conf_keyword conf_keywords[] = {
     {"weight", CHECK(weight), .type = CONF_TYPE_WEIGHT, .flags = CONF_SHOW | CONF_RETAINS_RESULT,
      .range = {1, 254}},
     {"role", CHECK(role), .type = CONF_TYPE_BOOLEAN, .flags = CONF_SHOW | CONF_RETAINS_RESULT},
+    {"holder_only", CHECK(holder_only), .type = CONF_TYPE_BOOLEAN, .flags = CONF_SHOW},
+    {"start_period", CHECK(start_period_ns), .type = CONF_TYPE_DURATION,
+     .flags = CONF_SHOW | CONF_RETAINS_RESULT, .range = {0, 60 * NS_PER_M}, .preset = "30s"},
     {"vip", CHECK(vips), .type = CONF_TYPE_VIP_NAME,
      .flags = CONF_SHOW | CONF_RETAINS_RESULT | CONF_LIST},
 

@@ -2,6 +2,7 @@
 /* The warnings that `vipgossipd -t` prints for settings that are valid but rarely intended. */
 #include "model/typo.h"
 
+#include "common/bits.h"
 #include "common/span.h"
 #include "conf/circular.h"
 #include "conf/members.h"
@@ -144,17 +145,39 @@ static void note_services(const struct conf *conf, const struct conf_check *chec
         for (unsigned i = 0; i < units->count; i++) {
             const char *unit = conf_word(conf, units, i);
             if (tests_unit(conf, check, unit)) {
-                add_note(
-                    notes,
-                    "check \"%s\" appears to test %s, which the service key stops on every "
-                    "standby, so the check fails there too and the VIP cannot move; remove service "
-                    "and run the unit on every node, or write exec = {\"/bin/sh\", \"-c\", \"! "
-                    "systemctl -q is-failed %s\"}",
-                    check->name, unit, unit);
+                add_note(notes,
+                         "check \"%s\" appears to test %s, which the service key stops on every "
+                         "standby, so the check fails there too and the VIP cannot move; add "
+                         "holder_only = yes to the check",
+                         check->name, unit);
                 return;
             }
         }
     }
+}
+
+static bool group_has_service(const struct conf *conf, unsigned vip)
+{
+    EACH_BIT (other, conf_vip_group(conf, vip))
+        if (conf->vips[other].services.count > 0)
+            return true;
+    return false;
+}
+
+/* Warns of a holder_only check that also runs where its service has not been started. */
+static void note_holder_only(const struct conf *conf, const struct conf_check *check,
+                             const struct notes *notes)
+{
+    const char *with_service = NULL;
+    const char *without = NULL;
+    EACH_BIT (vip, conf_check_vips(conf, check))
+        *(group_has_service(conf, vip) ? &with_service : &without) = conf->vips[vip].name;
+    if (with_service != NULL && without != NULL)
+        add_note(
+            notes,
+            "check \"%s\" also runs on the holder of VIP %s, which has no service; if it tests "
+            "the service of VIP %s, add vip = \"%s\" to the check",
+            check->name, without, with_service, with_service);
 }
 
 static bool has_witness(const struct conf *conf)
@@ -172,7 +195,10 @@ static void note_checks(const struct conf *conf, const struct notes *notes)
         struct conf_circular circular;
         if (conf_circular_find(conf, check, &circular))
             add_note(notes, "%s; %s", circular.problem, circular.remedy);
-        note_services(conf, check, notes);
+        if (check->holder_only)
+            note_holder_only(conf, check, notes);
+        else
+            note_services(conf, check, notes);
         if (check->kind == CONF_CHECK_DOCKER && has_witness(conf))
             add_note(
                 notes,

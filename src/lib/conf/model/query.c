@@ -239,11 +239,24 @@ bool conf_notify_is_for(const struct conf_notify *notify, enum conf_notify_when 
 
 bool conf_needs_checker(const struct conf *conf)
 {
-    bool follows = false;
+    return conf_client_count(conf) > 0 || conf->notify_count > 0 || conf->hook.count > 0 ||
+           conf_followed_vips(conf) != 0;
+}
+
+uint32_t conf_check_vips(const struct conf *conf, const struct conf_check *check)
+{
+    return check->vips != 0 ? check->vips : conf_vips(conf);
+}
+
+uint32_t conf_followed_vips(const struct conf *conf)
+{
+    uint32_t ret = 0;
 
     for (unsigned i = 0; i < conf->vip_count; i++)
-        follows = follows || conf->vips[i].services.count > 0;
-    return conf_client_count(conf) > 0 || conf->notify_count > 0 || conf->hook.count > 0 || follows;
+        ret |= conf->vips[i].services.count > 0 ? UINT32_C(1) << i : 0;
+    for (unsigned i = 0; i < conf->check_count; i++)
+        ret |= conf->checks[i].holder_only ? conf_check_vips(conf, &conf->checks[i]) : 0;
+    return ret;
 }
 
 bool conf_is_in_cloud(const struct conf *conf, const struct conf_vip *vip)

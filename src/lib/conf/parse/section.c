@@ -180,6 +180,35 @@ static int check_tls(const struct conf_target *target, const struct conf_place *
     return 0;
 }
 
+/* Returns the setting that contradicts holder_only, with the reason, or NULL. */
+static const char *find_holder_only_conflict(const struct conf_check *check)
+{
+    if (check->role)
+        return "role, but a role check must run on every node to find the one with the role";
+    if (check->kind == CONF_CHECK_DOCKER)
+        return "docker, but a standby needs that check too, to follow the swarm's drains";
+    if (check->weight > 0)
+        return "a positive weight, which would keep the VIP on the node whose service has failed";
+    if (!check->rise_at_start)
+        return "rise_at_start, but such a check does not run at startup";
+    return NULL;
+}
+
+static int check_holder_only(const struct conf_target *target, const struct conf_place *place)
+{
+    const struct conf_check *check = &target->draft->conf.checks[target->check];
+    const char *conflict = find_holder_only_conflict(check);
+    if (check->holder_only && conflict != NULL)
+        return conf_fail(place, "\"%s\" has both holder_only and %s; remove one of them",
+                         check->name, conflict);
+    if (!check->holder_only &&
+        target->is_set[conf_keyword(CONF_SECTION_CHECK, "start_period") - conf_keywords])
+        return conf_fail(place,
+                         "\"%s\" has start_period, which applies only with holder_only = yes",
+                         check->name);
+    return 0;
+}
+
 static int set_kind_defaults(struct conf_target *target, const struct conf_place *place)
 {
     struct conf_check *check = &target->draft->conf.checks[target->check];
@@ -215,7 +244,9 @@ static int end_check(struct conf_target *target, const struct conf_place *place)
     if (check->timeout_ns == 0)
         check->timeout_ns =
             span_max(CHECK_TIMEOUT_MIN_NS, span_min(check->interval_ns, CHECK_TIMEOUT_MAX_NS));
-    return check_tls(target, place) < 0 ? -1 : set_kind_defaults(target, place);
+    if (check_holder_only(target, place) < 0 || check_tls(target, place) < 0)
+        return -1;
+    return set_kind_defaults(target, place);
 }
 
 int conf_section_begin(struct conf_target *target, const struct conf_place *place,

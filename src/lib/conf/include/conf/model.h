@@ -194,10 +194,12 @@ struct conf_check {
     uint8_t fall;
     bool rise_at_start;   /* false: the first success after startup is enough */
     bool role;            /* selects the node for its VIPs; does not affect node health */
+    bool holder_only;     /* runs only while this node holds one of its VIPs */
     int16_t weight;       /* added to the priority on failure; 0: the node turns unhealthy */
     uint32_t vips;        /* one bit per VIP that the check applies to; 0: all */
     uint64_t interval_ns; /* from the start of one run to the start of the next */
     uint64_t timeout_ns;
+    uint64_t start_period_ns;    /* holder_only: how long the service may take to start */
     uint64_t grace_ns;           /* http: tolerate no response for this long after a success */
     struct conf_words target;    /* the value of the key that selects the kind */
     struct conf_words user;      /* exec: the user that vipgossip-scripts runs it as */

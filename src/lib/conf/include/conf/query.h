@@ -50,6 +50,11 @@ uint32_t conf_pool_vips(const struct conf *conf); /* the VIPs of all pools */
 /* Returns one bit per VIP that moves together with `vip`, itself included. */
 uint32_t conf_vip_group(const struct conf *conf, unsigned vip);
 
+/* Returns one bit per VIP that the check applies to. */
+uint32_t conf_check_vips(const struct conf *conf, const struct conf_check *check);
+/* Returns one bit per VIP with which units or checks start and stop. */
+uint32_t conf_followed_vips(const struct conf *conf);
+
 /* Returns true for a pool's address that has a prefix length and is in no range, so that a block
  * may have been meant. The warning takes the pool's name and the VIP's. */
 bool conf_pool_is_lone_prefix(const struct conf *conf, unsigned vip);

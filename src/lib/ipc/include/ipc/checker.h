@@ -37,9 +37,10 @@ enum ipc_checker_type {
 enum ipc_outcome {
     IPC_OUTCOME_OK = 1,
     IPC_OUTCOME_FAILED,
-    IPC_OUTCOME_GONE,    /* a failure that counts at once, regardless of `fall` */
-    IPC_OUTCOME_ERROR,   /* the check itself is broken; reported even for a role check */
-    IPC_OUTCOME_UNKNOWN, /* no result; the previous state stays */
+    IPC_OUTCOME_GONE,     /* a failure that counts at once, regardless of `fall` */
+    IPC_OUTCOME_ERROR,    /* the check itself is broken; reported even for a role check */
+    IPC_OUTCOME_STARTING, /* a failure within start_period, which does not count */
+    IPC_OUTCOME_UNKNOWN,  /* no result; the previous state stays */
 };
 
 /* Checker to engine: the result of a check. The check is identified by name, because a reload may
@@ -234,8 +235,8 @@ void ipc_text_set(char *ret, size_t size, const char *text);
 
 #define IPC_ABSENT(id) (~(id))
 
-/* Keeper to checker: which VIPs are on this host, so that their systemd units can follow. Each
- * message has the full state and replaces earlier ones. */
+/* Keeper to checker: which VIPs are on this host, so that their systemd units and holder_only
+ * checks can follow. Each message has the full state and replaces earlier ones. */
 struct ipc_held {
     uint16_t type; /* IPC_CHECKER_HELD */
     uint16_t unused;

@@ -562,8 +562,9 @@ static void test_a_failing_check_is_a_warning(void **state)
     problems_find(facts, NULL, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
-    assert_string_equal(first(problems.warnings), "check docker failed on a: refused: repair the "
-                                                  "checked service; the check recovers by itself");
+    assert_string_equal(first(problems.warnings),
+                        "check docker failed on a: refused: repair the "
+                        "checked service, so that the check passes again");
     problems_deinit(&problems);
     json_decref(facts);
 }

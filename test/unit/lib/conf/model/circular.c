@@ -33,6 +33,7 @@ static void test_a_check_of_its_own_vip_gets_a_warning(void **unused)
     assert_true(warns_of("tcp = '192.168.4.3:80'"));
     assert_true(warns_of("tcp = '[fd00:0::3]:80'"));
     assert_true(warns_of("tcp = '[fd00::3]:80' vip = mate"));
+    assert_true(warns_of("tcp = '[fd00::3]:80' holder_only = yes")); /* VIP v may be elsewhere */
     assert_true(warns_of("http = 'http://192.168.4.3'"));
     assert_true(warns_of("http = 'https://user:word@[fd00::3]:8443/a@b'"));
     assert_true(warns_of("dns = 'pi.hole' server = '192.168.4.3'"));
@@ -47,6 +48,7 @@ static void test_other_uses_of_a_vip_get_none(void **unused)
     assert_false(warns_of("tcp = '192.168.4.3:80' vip = six"));
     assert_false(warns_of("http = 'http://127.0.0.1/192.168.4.3'"));
     assert_false(warns_of("http = 'http://192.168.4.3/' unix_socket = '/run/web.sock'"));
+    assert_false(warns_of("tcp = '[fd00::3]:80' vip = {six, mate} holder_only = yes"));
     assert_false(warns_of("dns = 'pi.hole'"));
     assert_false(warns_of("exec = {'/usr/local/bin/check', '192.168.4.3'}"));
 }

@@ -94,6 +94,8 @@ static void print_section(FILE *out, enum conf_section section, const struct con
     }
     if (key->section != section)
         return;
+    if (key == conf_keyword(CONF_SECTION_CHECK, "start_period"))
+        (void)fputs("holder_only = yes\n", out);
     if (key->type == CONF_TYPE_NUMBER) {
         (void)fprintf(out, "%s = %" PRIu64 "\n", key->name, bound);
     } else if (key->type == CONF_TYPE_DURATION) {

@@ -31,6 +31,8 @@ static void test_a_check_has_the_documented_defaults(void **state)
     assert_int_equal(conf.checks[0].fall, 3);
     assert_int_equal(conf.checks[0].weight, 0);
     assert_int_equal(conf.checks[0].vips, 0);
+    assert_false(conf.checks[0].holder_only);
+    assert_int_equal(conf.checks[0].start_period_ns, 30 * NS_PER_S);
     assert_string_equal(conf_word(&conf, &conf.checks[0].target, 0), "127.0.0.1:80");
     assert_true(conf_needs_checker(&conf));
     read_good(GOOD, &conf);
@@ -118,6 +120,18 @@ static void test_host_and_port_are_taken_apart(void **state)
     }
 }
 
+static void assert_check_refused(const char *keys, const char *message)
+{
+    struct conf_error error;
+    char text[1024];
+    char expected[512];
+
+    (void)snprintf(text, sizeof(text), GOOD "check \"c\" { %s }\n", keys);
+    (void)snprintf(expected, sizeof(expected), "f.conf:5: %s", message);
+    read_bad(text, &error);
+    assert_string_equal(error.text, expected);
+}
+
 static void test_what_is_wrong_with_a_check_is_said(void **state)
 {
     static const struct {
@@ -148,7 +162,7 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
          "unix_socket, status, contains, header, grace, ca_file, cert_file, cert_key_file, "
          "insecure, dns, server, tcp, exec, user, process, interface, gateway, interval, timeout, "
          "rise, "
-         "rise_at_start, fall, weight, role, vip"},
+         "rise_at_start, fall, weight, role, holder_only, start_period, vip"},
         {"container = \"a/b\"", "container: \"a/b\" is not a service or container name; expected "
                                 "letters, digits and _.-, such as proxy_traefik"},
         {"dns = \"a..b\"", "dns: \"a..b\" is not a DNS name; expected a name such as pi.hole"},
@@ -172,16 +186,35 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
     };
 
     (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct conf_error error;
-        char text[1024];
-        char expected[512];
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        assert_check_refused(cases[i].keys, cases[i].message);
+}
 
-        (void)snprintf(text, sizeof(text), GOOD "check \"c\" { %s }\n", cases[i].keys);
-        (void)snprintf(expected, sizeof(expected), "f.conf:5: %s", cases[i].message);
-        read_bad(text, &error);
-        assert_string_equal(error.text, expected);
-    }
+static void test_holder_only_refuses_the_keys_that_contradict_it(void **state)
+{
+    static const struct {
+        const char *keys;
+        const char *message;
+    } cases[] = {
+        {"tcp = \"a:1\" holder_only = yes role = yes",
+         "check: \"c\" has both holder_only and role, but a role check must run on every node to "
+         "find the one with the role; remove one of them"},
+        {"docker = \"/a\" holder_only = yes",
+         "check: \"c\" has both holder_only and docker, but a standby needs that check too, to "
+         "follow the swarm's drains; remove one of them"},
+        {"tcp = \"a:1\" holder_only = yes weight = 5",
+         "check: \"c\" has both holder_only and a positive weight, which would keep the VIP on the "
+         "node whose service has failed; remove one of them"},
+        {"tcp = \"a:1\" holder_only = yes rise_at_start = no",
+         "check: \"c\" has both holder_only and rise_at_start, but such a check does not run at "
+         "startup; remove one of them"},
+        {"tcp = \"a:1\" start_period = 30s",
+         "check: \"c\" has start_period, which applies only with holder_only = yes"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        assert_check_refused(cases[i].keys, cases[i].message);
 }
 
 static void test_checks_their_arguments_and_their_text_have_a_bound(void **state)
@@ -283,6 +316,7 @@ int main(void)
         cmocka_unit_test(test_a_socket_may_be_written_as_docker_does),
         cmocka_unit_test(test_host_and_port_are_taken_apart),
         cmocka_unit_test(test_what_is_wrong_with_a_check_is_said),
+        cmocka_unit_test(test_holder_only_refuses_the_keys_that_contradict_it),
         cmocka_unit_test(test_the_hook_is_a_program_with_arguments_and_a_timeout),
         cmocka_unit_test(test_only_the_cloud_hook_puts_a_vip_into_a_cloud),
         cmocka_unit_test(test_checks_their_arguments_and_their_text_have_a_bound),

@@ -497,6 +497,7 @@ static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **state)
         {"exec = {/bin/sh, -c, '! systemctl -q is-failed mysql.service'}", false},
         {"process = mysqlrouter", false},
         {"process = mysqld vip = v", false},
+        {"process = mysqld holder_only = yes", false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         static struct conf conf;
@@ -509,6 +510,7 @@ static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **state)
         read_good(file, &conf);
         conf_notes(&conf, note_append, notes);
         assert_int_equal(strstr(notes, "appears to test mysql.service") != NULL, cases[i].is_noted);
+        assert_int_equal(strstr(notes, "add vip = \"w\"") != NULL, conf.checks[0].holder_only);
     }
 }
 

@@ -1,0 +1,202 @@
+# SPDX-License-Identifier: MIT
+"""A check with `holder_only`. Its service is a file: the check passes on a node while the node has
+the file `up`, and counts its runs in `runs`. test_service_under_systemd.py has a real one."""
+import pytest
+
+from lab import config, earlier, timing
+from lab.cluster import VIP
+from lab.hooks import Systemd
+
+OTHER_VIP = "10.77.0.101"
+SEVERAL_RUNS = 1  # seconds; more than `fall` runs of the check
+
+
+class Pair:
+    def __init__(self, make_cluster, check=None, **changes):
+        self.cluster = make_cluster(2, **changes)
+        self.cluster.directory.chmod(0o755)
+        self.check = {"holder_only": True, "interval": "100ms", "timeout": "5s", **(check or {})}
+        for name, node in self.cluster.nodes.items():
+            node.directory.chmod(0o755)
+            (node.directory / "runs").touch()
+            (node.directory / "runs").chmod(0o666)
+            self.configure(name)
+
+    def configure(self, name, **changes):
+        node = self.cluster[name]
+        script = f"echo >>{node.directory}/runs; test -e {node.directory}/up"
+        check = {"exec": ["/bin/sh", "-c", script], **self.check}
+        node.write_config(config.merge({**self.cluster.config, "check": {"app": check}}, changes))
+
+    def start(self):
+        """n1 holds the VIP, and its check has passed."""
+        self.serve("n1")
+        self.cluster.start().settle("n1")
+        self.wait_passing("n1")
+        return self.cluster
+
+    def serve(self, name):
+        (self.cluster[name].directory / "up").touch()
+
+    def stop_serving(self, name):
+        (self.cluster[name].directory / "up").unlink()
+
+    def runs(self, name):
+        return (self.cluster[name].directory / "runs").stat().st_size
+
+    def state(self, name):
+        check = self.cluster[name].status()["checks"][0]
+        return check["ok"], check["running"], check["starting"]
+
+    def wait_passing(self, name):
+        self.cluster.wait_until(lambda: self.state(name) == (True, True, False),
+                                f"the check passes on {name}")
+
+    def wait_level(self, level):
+        self.cluster.wait_until(
+            lambda: {self.cluster[name].status()["status"] for name in self.cluster.running()}
+            == {level}, f"status is {level} on all nodes")
+
+    def stays_on(self, name):
+        self.cluster.quiet(SEVERAL_RUNS, lambda: self.cluster.holders() == {name})
+
+    def fail_over(self):
+        """n1's service dies, and n2 serves."""
+        self.serve("n2")
+        self.stop_serving("n1")
+        self.cluster.settle("n2")
+        self.wait_passing("n2")
+
+
+@pytest.mark.main_path
+@timing.sensitive()
+def test_the_vip_leaves_a_dead_service_and_returns_only_after_an_undrain(make_cluster):
+    pair = Pair(make_cluster)
+    cluster = pair.start()
+    pair.wait_level("ok")
+    assert pair.runs("n2") == 0
+    assert "not running" in cluster["n2"].tool("status").stdout
+    pair.stop_serving("n1")
+    cluster.settle("n2")
+    pair.stays_on("n2")
+    assert pair.state("n2") == (True, True, True)
+    pair.serve("n2")
+    pair.serve("n1")
+    pair.wait_passing("n2")
+    pair.wait_level("warning")
+    runs = pair.runs("n1")
+    pair.stays_on("n2")
+    assert pair.runs("n1") == runs
+    for node in cluster.nodes.values():
+        assert any("undrain" in remedy and "on n1" in remedy
+                   for remedy in node.status()["problem_remedies"])
+    assert cluster["n1"].tool("undrain").returncode == 0
+    cluster.settle("n1")
+    pair.wait_level("ok")
+
+
+@timing.sensitive()
+def test_a_failure_survives_a_reload_but_not_a_restart(make_cluster):
+    pair = Pair(make_cluster)
+    cluster = pair.start()
+    pair.fail_over()
+    pair.configure("n1", check={"app": {"start_period": "20s", "fall": 4}})
+    assert cluster["n1"].tool("reload").returncode == 0
+    pair.stays_on("n2")
+    pair.serve("n1")
+    cluster["n1"].stop_cleanly()
+    cluster.start("n1").settle("n1")
+    pair.wait_level("ok")
+
+
+@timing.sensitive()
+def test_a_failure_ends_when_the_node_holds_the_vip_again_and_serves(make_cluster):
+    pair = Pair(make_cluster)
+    cluster = pair.start()
+    pair.fail_over()
+    cluster["n2"].stop_cleanly()
+    cluster.wait_holder("n1")
+    pair.wait_level("critical")
+    pair.serve("n1")
+    pair.wait_passing("n1")
+
+
+@pytest.mark.parametrize("weight", [{}, {"weight": -80}], ids=["unhealthy", "weight"])
+@timing.sensitive()
+def test_a_service_that_is_broken_everywhere_stops_moving_the_vip(make_cluster, weight):
+    pair = Pair(make_cluster, {"start_period": "500ms", **weight})
+    cluster = pair.start()
+    pair.stop_serving("n1")
+    cluster.wait_until(lambda: not pair.state("n1")[0] and not pair.state("n2")[0], "both fail")
+    last = "n1" if weight else "n2"
+    cluster.settle(last)
+    cluster.quiet(3 * SEVERAL_RUNS, lambda: cluster.holders() == {last})
+
+
+@timing.sensitive()
+def test_a_planned_move_and_a_slow_start_are_no_failure(make_cluster):
+    pair = Pair(make_cluster, {"fall": 1})
+    cluster = pair.start()
+    for command, former, holder in ("drain", "n1", "n2"), ("undrain", "n2", "n1"):
+        assert cluster["n1"].tool(command).returncode == 0
+        cluster.settle(holder)
+        pair.stop_serving(former)
+        pair.stays_on(holder)
+        pair.serve(holder)
+        pair.wait_passing(holder)
+    pair.wait_level("ok")
+    assert not any("-> failed" in node.log_text() for node in cluster.nodes.values())
+
+
+@timing.sensitive()
+def test_a_success_while_the_unit_starts_does_not_end_the_start_period(make_cluster):
+    """After a quick move back, the unit's previous run may still answer."""
+    pair = Pair(make_cluster, vip={"web": {"service": ["app.service"]}})
+    started = pair.cluster.directory / "started"
+    for node in pair.cluster.nodes.values():
+        Systemd(node)
+        (node.directory / "systemctl").write_text(
+            f'#!/bin/sh\nwhile [ "$2" = start ] && [ ! -e {started} ]; do sleep 0.02; done\n')
+    cluster = pair.start()
+    pair.stop_serving("n1")
+    pair.stays_on("n1")
+    pair.serve("n1")
+    started.touch()
+    cluster.wait_until(lambda: cluster["n1"].vip()["service"]["state"] == "started", "it starts")
+    runs = pair.runs("n1")
+    cluster.wait_until(lambda: pair.runs("n1") > runs + 1, "the check has passed since")
+    pair.stop_serving("n1")
+    cluster.wait_holder("n2", seconds=15)  # well within start_period
+
+
+@timing.sensitive()
+def test_a_reload_starts_the_check_on_the_holder_and_its_failure_moves_the_group(make_cluster):
+    vips = {"web": {"group": "g"}, "mail": {"address": [OTHER_VIP], "group": "g"}}
+    pair = Pair(make_cluster, {"vip": ["mail"]}, vip=vips)
+    cluster = pair.cluster
+    for node in cluster.nodes.values():
+        node.write_config(cluster.config)
+    cluster.start().settle("n1")
+    for name, node in cluster.nodes.items():
+        pair.configure(name)
+        assert node.tool("reload").returncode == 0
+    pair.stays_on("n1")
+    pair.serve("n1")
+    pair.wait_passing("n1")
+    pair.fail_over()
+    cluster.wait_holder("n2", OTHER_VIP)
+    assert cluster["n1"].tool("undrain", "--vip", "mail").returncode == 0
+    for address in VIP, OTHER_VIP:
+        cluster.wait_holder("n1", address)
+
+
+@pytest.mark.skipif(earlier.missing() is not None, reason=f"{earlier.missing()}")
+@timing.sensitive()
+def test_a_peer_of_the_previous_release_takes_over(make_cluster):
+    pair = Pair(make_cluster)
+    pair.cluster["n2"].programs = earlier.programs()
+    pair.cluster["n2"].write_config(pair.cluster.config)
+    cluster = pair.start()
+    pair.stop_serving("n1")
+    cluster.settle("n2")
+    pair.stays_on("n2")

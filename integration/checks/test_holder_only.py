@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: MIT
 """A check with `holder_only`. Its service is a file: the check passes on a node while the node has
 the file `up`, and counts its runs in `runs`. test_service_under_systemd.py has a real one."""
+import os
+import signal
+
 import pytest
 
 from lab import config, earlier, timing
@@ -188,6 +191,21 @@ def test_a_reload_starts_the_check_on_the_holder_and_its_failure_moves_the_group
     assert cluster["n1"].tool("undrain", "--vip", "mail").returncode == 0
     for address in VIP, OTHER_VIP:
         cluster.wait_holder("n1", address)
+
+
+@timing.sensitive()
+def test_a_stalled_checker_makes_the_node_unhealthy_only_while_it_stalls(make_cluster):
+    pair = Pair(make_cluster)
+    cluster = pair.start()
+    pair.serve("n2")
+    stalled = [cluster["n1"].pids()[0], cluster["n1"].pid_of("checker")]
+    for pid in stalled:
+        os.kill(pid, signal.SIGSTOP)
+    cluster.wait_holder("n2")
+    for pid in reversed(stalled):
+        os.kill(pid, signal.SIGCONT)
+    cluster.settle("n1")
+    pair.wait_level("ok")
 
 
 @pytest.mark.skipif(earlier.missing() is not None, reason=f"{earlier.missing()}")

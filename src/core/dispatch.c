@@ -76,8 +76,12 @@ static void handle_drain(struct core *core, const struct event *event)
 
 static void handle_check(struct core *core, const struct event *event)
 {
-    if (health_result(core, event->check.check, event->check.passed, event->check.is_final))
-        start_delays(core, BIT(event->check.check));
+    const uint8_t check = event->check.check;
+    const bool has_recovered =
+        event->check.is_stall
+            ? health_set_stalled(core, check, !event->check.passed)
+            : health_result(core, check, event->check.passed, event->check.is_final);
+    start_delays(core, has_recovered ? BIT(check) : 0);
 }
 
 static void handle_link_probe(struct core *core, const struct event *event)

@@ -170,6 +170,7 @@ static void set_state(struct core *core, uint8_t check, enum check_state state, 
 {
     struct health *health = &core->health[check];
     health->streak = 0;
+    health->is_stalled = false;
     ASSERT(health->state != state);
     outbox_change(core, &(struct change){.type = CHANGE_CHECK,
                                          .check = check,
@@ -252,6 +253,20 @@ uint64_t health_clear_failures(struct core *core, uint64_t vips)
         }
     }
     return cleared;
+}
+
+bool health_set_stalled(struct core *core, uint8_t check, bool is_stalled)
+{
+    ASSERT(check < core->config.check_count);
+    struct health *health = &core->health[check];
+    const bool recovers = !is_stalled && health->is_stalled;
+    if (recovers) {
+        set_state(core, check, CHECK_OK, REASON_CHECK_CLEARED);
+    } else if (is_stalled && health->state != CHECK_FAILED) {
+        set_state(core, check, CHECK_FAILED, REASON_CHECK_FAILED);
+        health->is_stalled = true;
+    }
+    return recovers;
 }
 
 /* Returns the time at which a check in the unknown state fails for lack of results. */

@@ -12,6 +12,9 @@ bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
 /* Ends the failures of the holder_only checks of these VIPs, unless the check is running and so can
  * pass by itself. Returns the bitmask of the checks that it has cleared [SPEC R165]. */
 uint64_t health_clear_failures(struct core *core, uint64_t vips);
+/* Fails a holder_only check while the checker is stalled, also on a standby, which could start no
+ * service then. That failure ends with the stall. Returns true if it has ended [SPEC R165]. */
+bool health_set_stalled(struct core *core, uint8_t check, bool is_stalled);
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 

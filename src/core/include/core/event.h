@@ -169,6 +169,9 @@ struct event {
             uint8_t check; /* index into core_config.checks */
             bool passed;
             bool is_final; /* fail at once, regardless of `fall` */
+            /* No result: the checker has stalled, or is back if `passed`. For holder_only checks.
+             */
+            bool is_stall;
         } check;
         struct {
             uint8_t check;                     /* index of the check that queried Docker */

@@ -114,13 +114,28 @@ void from_checker_lose_swarm(struct engine *engine)
 static void fail_stalled_check(struct engine *engine, uint8_t check)
 {
     struct check_status *note = &engine->inputs.checks[check];
-    struct event event = {.type = EVENT_CHECK, .check = {.check = check, .is_final = true}};
+    struct event event = {.type = EVENT_CHECK,
+                          .check = {.check = check,
+                                    .is_final = true,
+                                    .is_stall = engine->conf.checks[check].holder_only}};
 
     if (engine->conf.checks[check].weight > 0 || engine_check(engine, check).state == CHECK_FAILED)
         return;
     note->is_error = true;
     ipc_text_set(note->detail, sizeof note->detail, "vipgossip-checker does not respond");
     step_feed(engine, &event);
+}
+
+/* A holder_only check gets no result on a standby that could end such a failure. */
+static void end_stall(struct engine *engine)
+{
+    EACH_BIT (check, conf_checks(&engine->conf)) {
+        struct event event = {.type = EVENT_CHECK,
+                              .check = {.check = check, .passed = true, .is_stall = true}};
+
+        if (engine->conf.checks[check].holder_only)
+            step_feed(engine, &event);
+    }
 }
 
 /* The parent replaces a frozen checker, but on a host that thrashes it stalls too. Only the engine
@@ -135,6 +150,8 @@ void from_checker_every_second(struct engine *engine)
         checker_link_watch(link, clock_now(), conf_pause_tolerance_s(&engine->conf));
     else
         checker_link_unwatch(link);
+    if (was_stalled && !link->is_stalled)
+        end_stall(engine);
     if (!link->is_stalled)
         return;
     if (!was_stalled)

@@ -176,6 +176,35 @@ static void test_failures_before_a_planned_move_do_not_count_after_it(void **sta
     assert_true(is_healthy(core));
 }
 
+static void stall(struct core *core, bool is_stalled)
+{
+    step(core, 1000,
+         (struct event){.type = EVENT_CHECK, .check = {.passed = !is_stalled, .is_stall = true}});
+}
+
+static void test_a_stalled_checker_fails_the_check_only_while_it_stalls(void **state)
+{
+    struct core *core = *state;
+
+    hold(core);
+    stall(core, true);
+    hand_over(core);
+    stall(core, false);
+    assert_true(is_healthy(core));
+    stall(core, true);
+    assert_false(is_healthy(core));
+}
+
+static void test_the_end_of_a_stall_clears_no_other_failure(void **state)
+{
+    struct core *core = *state;
+
+    fail_and_hand_over(core);
+    stall(core, true);
+    stall(core, false);
+    assert_false(is_healthy(core));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -188,6 +217,8 @@ int main(void)
         TEST(test_a_failure_ends_when_the_check_passes_on_the_holder_again),
         TEST(test_an_undrain_does_not_hide_a_failure_on_the_holder),
         TEST(test_failures_before_a_planned_move_do_not_count_after_it),
+        TEST(test_a_stalled_checker_fails_the_check_only_while_it_stalls),
+        TEST(test_the_end_of_a_stall_clears_no_other_failure),
     };
     return cmocka_run_group_tests_name("core_health_holder_only", tests, NULL, NULL);
 }

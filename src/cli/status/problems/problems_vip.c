@@ -530,10 +530,8 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
     problems_remedy(
         view,
         "if clients still reach the VIP, check the interface and VLAN of %s. If not, check those "
-        "of %s, and allow the address on every node's port (OpenStack: allowed-address-pairs; AWS, "
-        "Google Cloud, Azure: a cloud hook, or no source/destination check; switch or hypervisor: "
-        "port security, MAC and ARP filters); if a router or provider routes the address to the "
-        "holder, set the VIP's interface to \"lo\"",
+        "of %s, and allow the VIP on every node's port (port security, allowed-address-pairs; "
+        "in a cloud, a hook or no source/destination check). A routed VIP needs interface = \"lo\"",
         problems_join_names(unverified).text, holder);
     problems_refer(view, "; otherwise ", holder, "");
 }

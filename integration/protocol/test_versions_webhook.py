@@ -15,8 +15,8 @@ QUIET_SECONDS = 4  # longer than any post waits for related changes
 LONGEST_DELAY_SECONDS = 30  # of the message about a lost standby
 
 pytestmark = pytest.mark.long
-releases_with_webhook = pytest.mark.parametrize("commit", (earlier.V1_3, earlier.V1_4),
-                                                ids=("1.3.0", "1.4.0"))
+releases_with_webhook = pytest.mark.parametrize(
+    "commit", (earlier.V1_3, earlier.V1_4, earlier.V1_5), ids=("1.3.0", "1.4.0", "1.5.0"))
 
 
 def outage_ends_elsewhere(cluster, room):

@@ -6,7 +6,7 @@ import sys
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import container, earlier, timing
+from lab import container, earlier, parity, timing
 
 VIP = "10.77.0.100"
 COMPOSE = {
@@ -115,6 +115,34 @@ def test_a_check_script_moves_the_vip(run):
     run.cluster.wait_holder("n1")
     flag.unlink()
     run.cluster.wait_holder("n2")
+
+
+@timing.sensitive()
+def test_a_notify_script_gets_the_variables_of_the_hook(run):
+    with parity.scripts() as directory:
+        script = directory / "without-interpreter"
+        script.write_text(f"env >{directory}/new && mv {directory}/new {directory}/$3\n")
+        script.chmod(0o755)
+        run.cluster.net.hosts["n1"].add_interface("eth1", "10.88.0.1")
+        node = run("n1", KEEPALIVED_NOTIFY=f".{script}", KEEPALIVED_TRACK_INTERFACE_1="eth1",
+                   KEEPALIVED_PRIORITY="200")
+
+        def variables(state):
+            run.cluster.wait_until((directory / state).exists, f"the script gets {state}")
+            lines = (directory / state).read_text().splitlines()
+            found = dict(line.split("=", 1) for line in lines)
+            assert all(found[name] for name in (
+                "VIPGOSSIP_REASON", "VIPGOSSIP_TEXT", "VIPGOSSIP_CLUSTER", "HOOK_SOCKET"))
+            return [found[f"VIPGOSSIP_{name}"] for name in (
+                "EVENT", "STATE", "VIP", "ADDRESSES", "NODE", "HOLDER")]
+
+        assert variables("MASTER") == ["holding", "holding", "vip", VIP, "10.77.0.1", "10.77.0.1"]
+        assert variables("BACKUP")[:4] == ["standby", "standby", "vip", VIP]
+        wait_well(run, [node, run("n2", KEEPALIVED_PRIORITY="100")])
+        run.cluster.net.hosts["n1"].ns.ip("link set eth1 down")
+        assert variables("FAULT")[:4] == ["fault", "fault", "vip", VIP]
+        node.stop_cleanly()
+        assert variables("STOP")[:4] == ["standby", "standby", "vip", VIP]
 
 
 def listen(run, name):

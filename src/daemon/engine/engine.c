@@ -47,8 +47,8 @@
  *   changes           hands each change to the three parts below
  *
  * hooks/: decides when the operator's programs are called
- *   hook_calls        the hook
  *   notify_scripts    the notify sections, with keepalived's states
+ *   hook_calls        the hook
  *   hook_event        the hook's events
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again
  *

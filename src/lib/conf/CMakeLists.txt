@@ -2,7 +2,7 @@
 vg_library(conf
   SOURCES conf.c
           environment/environment.c environment/keepalived.c environment/keepalived_check.c
-          environment/keepalived_hook.c environment/variable.c environment/virtual.c
+          environment/keepalived_notify.c environment/variable.c environment/virtual.c
           image/image.c image/image_port.c image/list.c
           parse/check.c parse/file.c parse/pool.c parse/route.c parse/scan.c parse/section.c
           parse/setting.c parse/validate.c parse/value.c parse/webhook.c

@@ -9,7 +9,7 @@
  *   environment       VIPGOSSIP_* variables
  *   keepalived        KEEPALIVED_* variables, in place of those that are not set
  *   keepalived_check  their checks
- *   keepalived_hook   their notify script
+ *   keepalived_notify their notify script
  *   virtual           their addresses
  *   variable          the value of a variable, and the checks that VIPGOSSIP_* variables define
  *

@@ -39,6 +39,16 @@ struct sentence {
     char text[VARIABLE_TEXT - 32];
 };
 
+/* Returns the call's event. A notify script gets the one that is closest to its state. */
+static enum ipc_hook_event event_of(const struct ipc_hook_call *call)
+{
+    if (call->event != IPC_EVENT_NOTIFY)
+        return (enum ipc_hook_event)call->event;
+    if (call->notify.state == CONF_NOTIFY_MASTER)
+        return IPC_EVENT_HOLDING;
+    return call->notify.state == CONF_NOTIFY_FAULT ? IPC_EVENT_FAULT : IPC_EVENT_STANDBY;
+}
+
 /* Describes the event in one sentence, for example for a chat notification. */
 static struct sentence describe_event(const struct hook *hook, const struct ipc_hook_call *call)
 {
@@ -60,11 +70,12 @@ static struct sentence describe_event(const struct hook *hook, const struct ipc_
         [IPC_EVENT_HEALTH] = {"check", call->check,
                               strcmp(call->state, "ok") == 0 ? "passes again" : "failed"},
     };
+    const enum ipc_hook_event event = event_of(call);
     struct sentence ret;
 
     (void)snprintf(ret.text, sizeof(ret.text), "%s (cluster %s): %s %s %s: %s", hook->node,
-                   hook->conf->cluster, parts[call->event].kind, parts[call->event].name,
-                   parts[call->event].predicate, call->reason);
+                   hook->conf->cluster, parts[event].kind, parts[event].name,
+                   parts[event].predicate, call->reason);
     return ret;
 }
 
@@ -79,7 +90,7 @@ static void make_environment(const struct hook *hook, const struct ipc_hook_call
         const char *value;
     } variables[VARIABLES_MAX] = {
         {"PATH", SCRIPT_PATH},
-        {"VIPGOSSIP_EVENT", hook->event},
+        {"VIPGOSSIP_EVENT", ipc_hook_event_name(event_of(call))},
         {"VIPGOSSIP_VIP", call->vip},
         {"VIPGOSSIP_STATE", call->state},
         {"VIPGOSSIP_HOLDER", call->holder},
@@ -308,13 +319,12 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
 {
     struct script_request request = {.user = conf_word(hook->conf, &notify->user, 0),
                                      .node = hook->node};
-    char node[VARIABLE_TEXT];
+    struct environment environment;
     char priority[sizeof("255")];
-    struct spawn_plan plan = {.environment =
-                                  (const char *const[]){"PATH=" SCRIPT_PATH, node, NULL}};
+    struct spawn_plan plan = {.environment = environment.list};
     const unsigned count = spawn_arguments(hook->conf, &notify->exec, request.arguments);
 
-    (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", hook->node);
+    make_environment(hook, call, &environment);
     (void)snprintf(priority, sizeof(priority), "%d",
                    notify->when == CONF_NOTIFY_GROUP ? 0 : call->notify.priority);
     if (notify->when > CONF_NOTIFY_STOP) {

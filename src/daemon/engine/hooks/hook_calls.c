@@ -92,6 +92,15 @@ static void call_for_check(struct engine *engine, const struct change *change, c
     }
 }
 
+static void complete_call(const struct engine *engine, const struct change *change,
+                          struct ipc_hook_call *call)
+{
+    const bool holds = engine_vip(engine, change->vip).state == VIP_HOLDING;
+
+    call->is_routine = is_routine(engine, change, (enum ipc_hook_event)call->event);
+    ipc_text_set(call->service, sizeof call->service, service_of(engine, change->vip, holds));
+}
+
 static void call_for_vip(struct engine *engine, const struct change *change, const char *reason)
 {
     const struct vip_view view = engine_vip(engine, change->vip);
@@ -104,9 +113,7 @@ static void call_for_vip(struct engine *engine, const struct change *change, con
 
     if (call == NULL)
         return;
-    call->is_routine = is_routine(engine, change, (enum ipc_hook_event)call->event);
-    ipc_text_set(call->service, sizeof call->service,
-                 service_of(engine, change->vip, view.state == VIP_HOLDING));
+    complete_call(engine, change, call);
     if (has_hook && call->event == IPC_EVENT_HOLDING) {
         assignment_begin(&engine->hooks.assignments[change->vip],
                          assignment_subject(&engine->conf, &engine->core_config, change->vip),
@@ -115,6 +122,29 @@ static void call_for_vip(struct engine *engine, const struct change *change, con
         assignment_reassert(&engine->hooks.assignments[change->vip], engine->now);
     }
     send_call(engine, call);
+}
+
+/* Returns why the VIP last moved or, if this node had no part in that, why the node stands back. */
+static const char *explain_state(const struct engine *engine, const struct change *change)
+{
+    const struct vip_view view = engine_vip(engine, change->vip);
+    const struct cause *cause = &engine->diagnosis.causes[change->vip];
+
+    if (change->from != VIP_HOLDING && view.state == VIP_STANDBY && view.stands_back != REASON_NONE)
+        return reason_text(view.stands_back);
+    return cause->reported == view.reason && cause->text[0] != '\0' ? cause->text
+                                                                    : reason_text(view.reason);
+}
+
+struct ipc_hook_call *hook_calls_describe(const struct engine *engine, const struct change *change)
+{
+    const struct vip_view view = engine_vip(engine, change->vip);
+    struct ipc_hook_call *call =
+        hook_event_of_change(change, &engine->conf, view.holder, explain_state(engine, change));
+
+    if (call != NULL)
+        complete_call(engine, change, call);
+    return call;
 }
 
 static void note_member(struct engine *engine, uint8_t node);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "state.h"
 
-#include <stdlib.h>
-
 /* Returns true while the notify scripts must not run: keepalived still has the address, or its
  * notify_stop script may still be running. */
 static bool is_suppressed(struct vrrp_state *state, const struct vrrp_facts *facts, struct mono now)
@@ -61,14 +59,34 @@ static uint8_t priority_of(const struct engine *engine, uint8_t vip)
     return (uint8_t)(sum < 1 ? 1 : sum > own && sum >= PRIORITY_OWNER ? PRIORITY_OWNER - 1 : sum);
 }
 
-static void run_scripts(struct engine *engine, uint8_t vip, enum conf_notify_when state)
+/* Returns the change that a script's variables describe, which are those of the hook. A node that
+ * did not hold the VIP reports standby as after a fault, which needs no message. */
+static struct change change_of(const struct engine *engine, uint8_t vip,
+                               enum conf_notify_when state, bool was_master)
+{
+    struct change ret = {.type = CHANGE_VIP,
+                         .vip = vip,
+                         .from = was_master ? VIP_HOLDING : VIP_STANDBY,
+                         .to = state == CONF_NOTIFY_MASTER ? VIP_HOLDING : VIP_FAULT,
+                         .reason = engine_vip(engine, vip).reason};
+
+    if (state == CONF_NOTIFY_BACKUP || state == CONF_NOTIFY_STOP) {
+        ret.from = was_master ? VIP_HOLDING : VIP_FAULT;
+        ret.to = VIP_STANDBY;
+    }
+    return ret;
+}
+
+static void run_scripts(struct engine *engine, uint8_t vip, enum conf_notify_when state,
+                        bool was_master)
 {
     const struct conf_vip *section = &engine->conf.vips[vip];
+    const struct change change = change_of(engine, vip, state, was_master);
 
     for (uint8_t i = 0; i < section->notify_count; i++) {
         struct ipc_hook_call *call =
             conf_notify_is_for(&engine->conf.notifies[section->notify_first + i], state)
-                ? calloc(1, ipc_hook_call_size(0))
+                ? hook_calls_describe(engine, &change)
                 : NULL;
 
         if (call == NULL)
@@ -76,7 +94,6 @@ static void run_scripts(struct engine *engine, uint8_t vip, enum conf_notify_whe
         call->event = IPC_EVENT_NOTIFY;
         call->notify = (struct ipc_notify){
             .section = i, .state = (uint8_t)state, .priority = priority_of(engine, vip)};
-        ipc_text_set(call->vip, sizeof call->vip, section->name);
         checker_link_send(&engine->links.checker, call);
     }
 }
@@ -132,8 +149,9 @@ void notify_scripts_step(struct engine *engine)
         if (engine->conf.vips[vip].notify_count == 0)
             continue;
         const struct vrrp_facts facts = gather_facts(engine, vip);
+        const bool was_master = state->reported == CONF_NOTIFY_MASTER;
         while ((next = vrrp_state_next(state, &facts, engine->now)) != CONF_NOTIFY_NONE)
-            run_scripts(engine, vip, next);
+            run_scripts(engine, vip, next, was_master);
     }
 }
 
@@ -155,7 +173,10 @@ struct mono notify_scripts_deadline(const struct engine *engine)
 
 void notify_scripts_stop(struct engine *engine)
 {
-    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
-        if (engine->hooks.vrrp_states[vip].reported != CONF_NOTIFY_NONE)
-            run_scripts(engine, vip, CONF_NOTIFY_STOP);
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        const enum conf_notify_when reported = engine->hooks.vrrp_states[vip].reported;
+
+        if (reported != CONF_NOTIFY_NONE)
+            run_scripts(engine, vip, CONF_NOTIFY_STOP, reported == CONF_NOTIFY_MASTER);
+    }
 }

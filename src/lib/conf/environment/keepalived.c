@@ -2,7 +2,7 @@
 #include "environment/keepalived.h"
 
 #include "environment/keepalived_check.h"
-#include "environment/keepalived_hook.h"
+#include "environment/keepalived_notify.h"
 #include "environment/variable.h"
 #include "environment/virtual.h"
 #include "image/list.h"
@@ -322,7 +322,7 @@ static bool sees_service(const struct conf *conf)
 static int finish(const struct image_variable *all, struct conf_target *target)
 {
     struct conf *conf = &target->draft->conf;
-    if (keepalived_hook_add(all, target) < 0 || keepalived_check_add(all, target) < 0)
+    if (keepalived_notify_add(all, target) < 0 || keepalived_check_add(all, target) < 0)
         return -1;
     if (sees_service(conf) || getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
@@ -438,7 +438,7 @@ void conf_keepalived_notes(conf_noter *note, void *arg)
 
     for (const struct image_variable *one = all; one != NULL; one = one->next)
         note_variable(all, one, note, arg);
-    keepalived_hook_notes(all, note, arg);
+    keepalived_notify_notes(all, note, arg);
     keepalived_check_notes(all, note, arg);
     if (image_router_id(all) != 0 && getenv("VIPGOSSIP_PORT") == NULL)
         note_router_id(all, note, arg);

@@ -130,32 +130,17 @@ static void describe_checks(const struct conf *conf, char *ret)
     }
 }
 
-/* Runs the daemon's hook for a new holder. The examples' script is echo. */
-static void describe_hook(const struct conf *conf, char *ret)
-{
-    char command[TEXT_BYTES] = "VIPGOSSIP_VIP=vip VIPGOSSIP_EVENT=holding", line[256] = "";
-
-    for (unsigned i = 0; i < conf->hook.count; i++)
-        (void)buffer_append(command, sizeof(command), " '%s'", conf_word(conf, &conf->hook, i));
-    FILE *output = popen(command, "r"); /* NOLINT(cert-env33-c): the hook is a shell line */
-    assert_non_null(output);
-    if (fgets(line, sizeof(line), output) != NULL)
-        ADD("; master runs %s %.*s", conf_word(conf, &conf->hook, 3), (int)strcspn(line, "\n"),
-            line);
-    assert_int_equal(pclose(output), 0);
-}
-
-static void describe_notifies(const struct conf *conf, unsigned priority, char *ret)
+/* Omits the shell with which the daemon starts a script. */
+static void describe_notifies(const struct conf *conf, char *ret)
 {
     for (unsigned i = 0; i < conf->notify_count; i++) {
         const struct conf_notify *notify = &conf->notifies[i];
+        const bool has_shell = strcmp(conf_word(conf, &notify->exec, 0), "/bin/sh") == 0;
 
-        if (notify->when != CONF_NOTIFY_ANY && notify->when != CONF_NOTIFY_MASTER)
-            continue;
-        ADD("; master runs");
-        describe_words(conf, &notify->exec, ret);
-        if (notify->when == CONF_NOTIFY_ANY)
-            ADD(" MASTER %u", priority);
+        ADD("; %s runs",
+            notify->when == CONF_NOTIFY_ANY ? "any state" : conf_notify_state_name(notify->when));
+        for (unsigned word = has_shell ? 3 : 0; word < notify->exec.count; word++)
+            ADD(" %s", conf_word(conf, &notify->exec, word));
     }
 }
 
@@ -170,9 +155,7 @@ static void describe(const struct conf *conf, char *ret)
     describe_words(conf, &conf->join, ret);
     describe_vips(conf, ret);
     describe_checks(conf, ret);
-    if (conf->hook.count > 0)
-        describe_hook(conf, ret);
-    describe_notifies(conf, priority, ret);
+    describe_notifies(conf, ret);
 }
 
 static void assert_reading(const struct example *example, const char *reader)
@@ -206,12 +189,12 @@ static void test_the_examples_of_osixia(void **state)
           "VIRTUAL_IPS=#PYTHON2BASH:['198.51.100.8', '198.51.100.9']", "NOTIFY=/bin/echo",
           "COMMAND_LINE_ARGUMENTS=--log-detail"},
          "priority 90; peers 198.51.100.1 198.51.100.2; vip 198.51.100.8 198.51.100.9 on ens3 "
-         "after 15s; master runs /bin/echo INSTANCE VI_1 MASTER 90",
+         "after 15s; any state runs /bin/echo INSTANCE VI_1",
          "KEEPALIVED_COMMAND_LINE_ARGUMENTS is not"},
         {{"UNICAST_PEERS=\"198.51.100.1 198.51.100.2\"", "VIRTUAL_IPS=\"198.51.100.9\"",
           "NOTIFY_SCRIPT=\"/bin/echo web\""},
          .meaning = "priority 150; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 after 15s; "
-                    "master runs /bin/echo web INSTANCE VI_1 MASTER 150"},
+                    "any state runs /bin/echo web INSTANCE VI_1"},
         {{"VIRTUAL_IPS=198.51.100.9", "STATE=MASTER"},
          .meaning = "priority 151; vip 198.51.100.9 after 15s"},
         {{"VIRTUAL_IPS=198.51.100.9", "STATE=BACKUP"},
@@ -259,14 +242,18 @@ static void test_the_examples_of_visibilityspots(void **state)
 {
     static const struct example examples[] = {
         {{SPOTS, "NOTIFY=notify \"/bin/echo\"", "VIRTUAL_ROUTES=198.51.100.0/24 dev ens3"},
-         SPOTS_MEANING "; master runs /bin/echo INSTANCE VI_1 MASTER 120",
+         SPOTS_MEANING "; any state runs /bin/echo INSTANCE VI_1",
          "KEEPALIVED_VIRTUAL_ROUTES is "},
         {{SPOTS, "NOTIFY='notify /bin/echo root'"},
-         .meaning = SPOTS_MEANING "; master runs /bin/echo INSTANCE VI_1 MASTER 120"},
+         .meaning = SPOTS_MEANING "; any state runs /bin/echo INSTANCE VI_1"},
         {{SPOTS, "NOTIFY=notify_master \"/bin/echo 'a b' c\""},
-         .meaning = SPOTS_MEANING "; master runs /bin/echo a b c"},
-        {{SPOTS, "NOTIFY=notify_backup \"/bin/echo\""}, .meaning = SPOTS_MEANING},
-        {{SPOTS, "NOTIFY=notify_stop \"/bin/echo\""}, .meaning = SPOTS_MEANING},
+         .meaning = SPOTS_MEANING "; MASTER runs /bin/echo a b c"},
+        {{SPOTS, "NOTIFY=notify_backup \"/bin/echo\""},
+         .meaning = SPOTS_MEANING "; BACKUP runs /bin/echo"},
+        {{SPOTS, "NOTIFY=notify_fault \"/bin/echo\""},
+         .meaning = SPOTS_MEANING "; FAULT runs /bin/echo"},
+        {{SPOTS, "NOTIFY=notify_stop \"/bin/echo\""},
+         .meaning = SPOTS_MEANING "; STOP runs /bin/echo"},
     };
 
     (void)state;

@@ -42,8 +42,8 @@ static void test_the_webhook_is_independent_of_the_hook(void **state)
     assert_string_equal(word(&conf.webhook), "https://a/b?c=d");
     assert_string_equal(READ(THEIRS, "VIPGOSSIP_WEBHOOK=http://a", "KEEPALIVED_NOTIFY=/bin/true"),
                         "");
-    assert_int_equal(conf.hook.count, 5);
-    assert_string_equal(conf_word(&conf, &conf.hook, 3), "/bin/true");
+    assert_int_equal(conf.notify_count, 1);
+    assert_string_equal(conf_word(&conf, &conf.notifies[0].exec, 3), "/bin/true");
     assert_string_equal(word(&conf.webhook), "http://a");
     assert_non_null(strstr(READ(OURS, "VIPGOSSIP_WEBHOOK=ntfy.sh/topic"), "expected a URL"));
     assert_string_equal(READ(TEXT "hook = /bin/true", KEY, "VIPGOSSIP_WEBHOOK=http://a"), "");

@@ -5,6 +5,7 @@
 
 #include "conf/environment.h"
 #include "conf/key.h"
+#include "text/buffer.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -200,26 +201,64 @@ static void test_the_state_breaks_the_tie_in_our_own_list_of_peers(void **state)
     }
 }
 
-static void test_a_script_is_called_as_keepalived_does(void **state)
+/* Returns the notify section's words after the shell that starts it, or "" if there is none. */
+static const char *notify_words(const char *variable)
 {
+    static char ret[256];
+
+    read_good_environment((const char *const[]){"KEEPALIVED_VIRTUAL_IPS=192.168.4.3",
+                                                "KEEPALIVED_PASSWORD=wh1sper", variable, NULL});
+    assert_int_equal(conf.hook.count, 0);
+    assert_int_equal(conf.vips[0].notify_count, conf.notify_count);
+    ret[0] = '\0';
+    for (unsigned i = 3; i < conf.notifies[0].exec.count; i++) {
+        (void)buffer_append(ret, sizeof(ret), "%s%s", buffer_separator(ret, " "),
+                            conf_word(&conf, &conf.notifies[0].exec, i));
+    }
+    return ret;
+}
+
+static void test_a_script_is_found_in_each_form_that_a_release_has_run(void **state)
+{
+    static const char *const forms[][2] = {
+        {"KEEPALIVED_NOTIFY_SCRIPT=notify \"/bin/echo\"", "/bin/echo INSTANCE VI_1"},
+        {"KEEPALIVED_NOTIFY=sh /bin/echo a", "/bin/echo a INSTANCE VI_1"},
+        {"KEEPALIVED_NOTIFY=env PATH=/bin /bin/echo", "/bin/echo INSTANCE VI_1"},
+        {"KEEPALIVED_NOTIFY=./bin/echo", "/bin/echo INSTANCE VI_1"},
+        {"KEEPALIVED_NOTIFY=./bin/echo /bin/true", "/bin/echo /bin/true INSTANCE VI_1"},
+        {"KEEPALIVED_NOTIFY=notify_fault \"bin/echo a\"", "/bin/echo a"},
+        {"KEEPALIVED_NOTIFY=nowhere/bin/echo", "/bin/echo INSTANCE VI_1"},
+        {"KEEPALIVED_NOTIFY=[\"/bin/echo\"]", "/bin/echo INSTANCE VI_1"},
+        {"KEEPALIVED_NOTIFY=/nowhere /bin/echo", ""},
+        {"KEEPALIVED_NOTIFY=/bin", ""},
+        {"KEEPALIVED_NOTIFY=notify.sh", ""},
+    };
+
     (void)state;
-    static const char *const variables[] = {COMPOSE,
-                                            "KEEPALIVED_NOTIFY_SCRIPT=notify \"/bin/echo\"", NULL};
+    for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
+        assert_string_equal(notify_words(forms[i][0]), forms[i][1]);
+    }
+}
+
+static void test_the_addresses_of_a_pool_get_the_script_only_without_a_vip(void **state)
+{
+    const char *variables[] = {"KEEPALIVED_UNICAST_PEERS=192.168.4.1 192.168.4.2",
+                               "KEEPALIVED_PASSWORD=wh1sper",
+                               "KEEPALIVED_NOTIFY=/bin/echo",
+                               "VIPGOSSIP_POOL=192.168.4.100-192.168.4.101",
+                               NULL,
+                               NULL};
+
+    (void)state;
     read_good_environment(variables);
-    assert_int_equal(conf.hook.count, 5);
-    assert_string_equal(conf_word(&conf, &conf.hook, 3), "/bin/echo");
-    assert_string_equal(conf_word(&conf, &conf.hook, 4), "120");
-    char command[1024];
-    (void)snprintf(command, sizeof(command), "VIPGOSSIP_EVENT=holding %s %s '%s' %s %s",
-                   conf_word(&conf, &conf.hook, 0), conf_word(&conf, &conf.hook, 1),
-                   conf_word(&conf, &conf.hook, 2), conf_word(&conf, &conf.hook, 3),
-                   conf_word(&conf, &conf.hook, 4));
-    FILE *said = popen(command, "r");
-    char line[128] = "";
-    assert_non_null(said);
-    assert_non_null(fgets(line, sizeof(line), said));
-    assert_int_equal(pclose(said), 0);
-    assert_string_equal(line, "INSTANCE VI_1 MASTER 120\n");
+    assert_int_equal(conf.vip_count, 2);
+    assert_true(conf.vips[0].notify_count == 1 && conf.vips[1].notify_count == 1);
+    variables[4] = "KEEPALIVED_VIRTUAL_IPS=192.168.4.3";
+    read_good_environment(variables);
+    assert_int_equal(conf.vip_count, 3);
+    for (unsigned i = 0; i < conf.vip_count; i++) {
+        assert_int_equal(conf.vips[i].notify_count, conf.vips[i].pool == 0);
+    }
 }
 
 static void test_what_cannot_be_is_refused_with_the_remedy(void **state)
@@ -390,7 +429,8 @@ int main(void)
         cmocka_unit_test(test_our_own_names_win),
         cmocka_unit_test(test_nodes_without_a_priority_have_that_of_the_images),
         cmocka_unit_test(test_the_state_breaks_the_tie_in_our_own_list_of_peers),
-        cmocka_unit_test(test_a_script_is_called_as_keepalived_does),
+        cmocka_unit_test(test_a_script_is_found_in_each_form_that_a_release_has_run),
+        cmocka_unit_test(test_the_addresses_of_a_pool_get_the_script_only_without_a_vip),
         cmocka_unit_test(test_what_cannot_be_is_refused_with_the_remedy),
         cmocka_unit_test(test_a_missing_key_is_offered_anew_without_a_directory),
         cmocka_unit_test(test_every_variable_is_taken_or_named),

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: MIT
+/* Converts KEEPALIVED_NOTIFY into a notify section. */
+#pragma once
+
+#include "conf/environment.h"
+#include "conf/image.h"
+#include "parse/draft.h"
+
+/* Adds the section, if a variable names a script that can run. Call it once the VIPs are known. */
+int keepalived_notify_add(const struct image_variable *all, struct conf_target *target);
+/* Reports for each such variable whether its script will run. */
+void keepalived_notify_notes(const struct image_variable *all, conf_noter *note, void *arg);

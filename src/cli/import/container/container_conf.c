@@ -102,12 +102,12 @@ static void add_notify(struct writer *writer)
                  "%.64s: only its first notify line is converted.", one->name);
 }
 
-/* Adds a vrrp_script, and tracks it. It gets the daemon's default rise and fall. */
-static void add_check(struct writer *writer, const char *kind, const char *command)
+/* Adds a vrrp_script, and tracks it. It gets the daemon's default rise. */
+static void add_check(struct writer *writer, const struct image_check *check, const char *command)
 {
     const struct image_variable *all = writer->variables;
-    const char *name = arena_format(writer->arena, "%s%s", kind, writer->suffix);
-    const char *interval = image_text(all, IMAGE_CHECK_INTERVAL, IMAGE_CHECK_INTERVAL_DEFAULT);
+    const char *name = arena_format(writer->arena, "%s%s", check->name, writer->suffix);
+    const char *interval = image_text(all, IMAGE_CHECK_INTERVAL, check->interval);
     char weight[IMAGE_ITEM_MAX + 1];
 
     image_weight(image_text(all, IMAGE_CHECK_WEIGHT, "0"), weight);
@@ -116,16 +116,15 @@ static void add_check(struct writer *writer, const char *kind, const char *comma
         "%svrrp_script %s {\nscript \"%s\"\ninterval %s\ntimeout %s\nrise %s\nfall %s\nweight "
         "%s\n}\n",
         writer->scripts, name, escape(writer->arena, command, SPECIAL), interval,
-        image_text(all, IMAGE_CHECK_TIMEOUT, interval),
+        image_text(all, IMAGE_CHECK_TIMEOUT, check->timeout != NULL ? check->timeout : interval),
         image_text(all, IMAGE_CHECK_RISE, conf_keyword(CONF_SECTION_CHECK, "rise")->preset),
-        image_text(all, IMAGE_CHECK_FALL, conf_keyword(CONF_SECTION_CHECK, "fall")->preset),
-        weight);
+        image_text(all, IMAGE_CHECK_FALL, check->fall), weight);
     add_block(writer, "track_script", name);
 }
 
-static void add_script(struct writer *writer)
+static void add_script(struct writer *writer, const struct image_check *check)
 {
-    const struct image_variable *one = image_get(writer->variables, IMAGE_CHECK_SCRIPT);
+    const struct image_variable *one = image_get(writer->variables, check->role);
     struct containers *all = writer->all;
 
     if (one == NULL)
@@ -137,7 +136,7 @@ static void add_script(struct writer *writer)
         return;
     }
     add_check(
-        writer, "script",
+        writer, check,
         arena_format(writer->arena, "/bin/sh -c '%s'", escape(writer->arena, one->text, "'\\")));
     note_add(all->notes, REVIEW_AT(all->place),
              "%.64s had the files and variables of its container. Try the command where vipgossipd "
@@ -152,7 +151,8 @@ static void add_port(struct writer *writer, bool is_local)
 
     if (!image_port_find(writer->variables, is_local, &port))
         return;
-    add_check(writer, "port", arena_format(writer->arena, "nc -z %s %s", port.host, port.port));
+    add_check(writer, &image_port_check,
+              arena_format(writer->arena, "nc -z %s %s", port.host, port.port));
     if (port.kind == IMAGE_HOST_OTHER)
         note_add(all->notes, REVIEW_AT(all->place),
                  IMAGE_PREFIX "CHECK_IP: %s. To check that address on purpose, set tcp = \"%s\" in "
@@ -170,7 +170,8 @@ const char *container_conf(struct containers *all, const struct container_setup 
     add_election(&writer);
     add_network(&writer);
     add_notify(&writer);
-    add_script(&writer);
+    add_script(&writer, &image_script_check);
+    add_script(&writer, &image_command_check);
     add_port(&writer, is_local);
     return arena_format(writer.arena, "%svrrp_instance vip%s {\n%s}\n", writer.scripts, suffix,
                         writer.instance);

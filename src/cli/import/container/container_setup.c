@@ -32,7 +32,7 @@ static bool resolve(struct containers *all, const struct container_variable *var
     const enum image_role role = ret->row->role;
     const bool is_list = role == IMAGE_PEERS || role == IMAGE_ADDRESSES || role == IMAGE_TRACK;
 
-    if (role == IMAGE_NOTIFY || role == IMAGE_CHECK_SCRIPT)
+    if (image_is_command(role))
         return container_command(all, variable, &ret->text);
     /* The known entries of a list are still useful, unlike half of any other value. */
     return container_value(all, variable, &ret->text) || is_list;

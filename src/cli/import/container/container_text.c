@@ -282,7 +282,7 @@ void container_read_text(struct containers *all, const char *text)
             .column = (size_t)(begin - line),
             .is_argument = follows(code, name, "-e") ||
                            (follows(code, name, "env") && !follows(code, name, "setenv")),
-            .is_command = role == IMAGE_CHECK_SCRIPT || role == IMAGE_NOTIFY,
+            .is_command = image_is_command(role),
             .is_item = follows(code, name, "-")};
 
         if (arena->is_full || all->variable_count > CONTAINER_VARIABLES_MAX)

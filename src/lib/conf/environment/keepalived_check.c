@@ -16,7 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PORT_CHECK "port"
 #define NOTE_BYTES (IMAGE_PORT_TEXT + IMAGE_ENDPOINT_TEXT + 128)
 
 static int set_key(const char *key, struct conf_target *target, const struct conf_place *place,
@@ -25,7 +24,7 @@ static int set_key(const char *key, struct conf_target *target, const struct con
     return conf_set(target, place, conf_keyword(CONF_SECTION_CHECK, key), text);
 }
 
-/* --- the script and the port --- */
+/* --- the script, the command and the port --- */
 
 /* keepalived's times are in seconds, and its timeout defaults to the interval. */
 static int set_seconds(const char *key, struct conf_target *target, const struct conf_place *place,
@@ -64,10 +63,11 @@ static const struct {
     {IMAGE_CHECK_WEIGHT, "weight", set_weight},
 };
 
-static int end_service_check(const struct image_variable *all, struct conf_target *target,
-                             const struct conf_place *place)
+static int end_service_check(const struct image_variable *all, const struct image_check *check,
+                             struct conf_target *target, const struct conf_place *place)
 {
-    if (set_seconds("interval", target, place, IMAGE_CHECK_INTERVAL_DEFAULT) < 0)
+    if (set_seconds("interval", target, place, check->interval) < 0 ||
+        set_key("fall", target, place, check->fall) < 0)
         return -1;
     for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
         const struct image_variable *one = image_get(all, settings[i].role);
@@ -77,22 +77,26 @@ static int end_service_check(const struct image_variable *all, struct conf_targe
                             &(struct conf_place){NULL, 0, one->name, place->error}, one->text) < 0)
             return -1;
     }
+    if (check->timeout != NULL && image_get(all, IMAGE_CHECK_TIMEOUT) == NULL &&
+        set_seconds("timeout", target, place, check->timeout) < 0)
+        return -1;
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }
 
-static int add_script(const struct image_variable *all, struct conf_target *target)
+static int add_script(const struct image_variable *all, const struct image_check *check,
+                      struct conf_target *target)
 {
-    const struct image_variable *script = image_get(all, IMAGE_CHECK_SCRIPT);
+    const struct image_variable *script = image_get(all, check->role);
 
     if (script == NULL)
         return 0;
     const struct conf_place place = {NULL, 0, script->name, target->draft->error};
-    if (conf_section_begin(target, &place, CONF_SECTION_CHECK, "script") < 0 ||
+    if (conf_section_begin(target, &place, CONF_SECTION_CHECK, check->name) < 0 ||
         set_key("exec", target, &place, "/bin/sh") < 0 ||
         set_key("exec", target, &place, "-c") < 0 ||
         set_key("exec", target, &place, script->text) < 0)
         return -1;
-    return end_service_check(all, target, &place);
+    return end_service_check(all, check, target, &place);
 }
 
 static int add_port(const struct image_variable *all, struct conf_target *target)
@@ -102,10 +106,10 @@ static int add_port(const struct image_variable *all, struct conf_target *target
 
     if (!image_port_find(all, true, &port))
         return 0;
-    if (conf_section_begin(target, &place, CONF_SECTION_CHECK, PORT_CHECK) < 0 ||
+    if (conf_section_begin(target, &place, CONF_SECTION_CHECK, image_port_check.name) < 0 ||
         set_key("tcp", target, &place, port.target) < 0)
         return -1;
-    return end_service_check(all, target, &place);
+    return end_service_check(all, &image_port_check, target, &place);
 }
 
 static void describe_port(const struct image_port *port, char ret[static NOTE_BYTES])
@@ -121,7 +125,7 @@ static void describe_port(const struct image_port *port, char ret[static NOTE_BY
 
 void keepalived_check_adapt(const struct image_variable *all, struct conf *conf)
 {
-    const int index = conf_check_index(conf, PORT_CHECK);
+    const int index = conf_check_index(conf, image_port_check.name);
     struct image_port port;
     char text[NOTE_BYTES];
 
@@ -214,7 +218,8 @@ static int add_links(const struct image_variable *all, struct conf_target *targe
 
 int keepalived_check_add(const struct image_variable *all, struct conf_target *target)
 {
-    if (add_script(all, target) < 0 || add_port(all, target) < 0)
+    if (add_script(all, &image_script_check, target) < 0 ||
+        add_script(all, &image_command_check, target) < 0 || add_port(all, target) < 0)
         return -1;
     return add_links(all, target);
 }

@@ -27,7 +27,8 @@ static const uint8_t arcts[IMAGE_STATES] = {200, [IMAGE_MASTER] = 200, [IMAGE_BA
 static const char no_program[] = "this image does not run keepalived";
 static const char no_file[] = "this image does not use keepalived.conf";
 
-/* visibilityspots' image has the variables and the default priority of osixia's. */
+/* visibilityspots' image has the variables and the default priority of osixia's, and adds
+ * CHECK_COMMAND. */
 const struct image_row image_rows[] = {
     {"UNICAST_PEERS", .role = IMAGE_PEERS},
     {"UNICAST_PEER_#", .role = IMAGE_PEERS},
@@ -55,6 +56,7 @@ const struct image_row image_rows[] = {
     {"NOTIFY", .role = IMAGE_NOTIFY},
     {"NOTIFY_SCRIPT", .role = IMAGE_NOTIFY},
     {"CHECK_SCRIPT", .role = IMAGE_CHECK_SCRIPT},
+    {"CHECK_COMMAND", .role = IMAGE_CHECK_COMMAND},
     {"CHECK_PORT", .role = IMAGE_CHECK_PORT},
     {"CHECK_IP", .role = IMAGE_CHECK_IP},
     {"CHECK_INTERVAL", .role = IMAGE_CHECK_INTERVAL},
@@ -73,6 +75,10 @@ const struct image_row image_rows[] = {
     {"CONF_RELOAD_SCRIPT", .why = no_file},
     {.name = NULL},
 };
+
+const struct image_check image_script_check = {IMAGE_CHECK_SCRIPT, "script", "1", NULL, "3"};
+const struct image_check image_command_check = {IMAGE_CHECK_COMMAND, "command", "2", "2", "2"};
+const struct image_check image_port_check = {IMAGE_CHECK_PORT, "port", "1", NULL, "3"};
 
 static bool matches_row(const char *name, size_t length, const struct image_row *row)
 {
@@ -136,7 +142,13 @@ const char *image_text(const struct image_variable *all, enum image_role role,
 
 bool image_checks_service(const struct image_variable *all)
 {
-    return image_get(all, IMAGE_CHECK_SCRIPT) != NULL || image_get(all, IMAGE_CHECK_PORT) != NULL;
+    return image_get(all, IMAGE_CHECK_SCRIPT) != NULL ||
+           image_get(all, IMAGE_CHECK_COMMAND) != NULL || image_get(all, IMAGE_CHECK_PORT) != NULL;
+}
+
+bool image_is_command(enum image_role role)
+{
+    return role == IMAGE_NOTIFY || role == IMAGE_CHECK_SCRIPT || role == IMAGE_CHECK_COMMAND;
 }
 
 bool image_is_idle(const struct image_variable *all, const struct image_variable *one)

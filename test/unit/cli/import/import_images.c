@@ -260,6 +260,29 @@ static void test_the_examples_of_visibilityspots(void **state)
     assert_both_readers(examples, ARRAY_SIZE(examples));
 }
 
+#define COMMAND_OF(name) "priority 150; vip 198.51.100.9 after 0s; check " name " /bin/sh -c "
+
+static void test_a_check_command_has_the_defaults_of_its_image(void **state)
+{
+    static const struct example examples[] = {
+        {{"VIRTUAL_IPS=198.51.100.9", "CHECK_COMMAND=test -e /a || exit 1"},
+         .meaning = COMMAND_OF(
+             "command") "test -e /a || exit 1 every 2s within 2s rise 2 fall 2 weight 0"},
+        {{"VIRTUAL_IPS=198.51.100.9", "CHECK_COMMAND=true", "CHECK_INTERVAL=9", "CHECK_FALL=4"},
+         .meaning = COMMAND_OF("command") "true every 9s within 2s rise 2 fall 4 weight 0"},
+        {{"VIRTUAL_IPS=198.51.100.9", "CHECK_COMMAND=true", "CHECK_INTERVAL=1"},
+         .meaning = COMMAND_OF("command") "true every 1s within 2s rise 2 fall 2 weight 0"},
+        {{"VIRTUAL_IPS=198.51.100.9", "CHECK_SCRIPT=false", "CHECK_COMMAND=true",
+          "CHECK_TIMEOUT=1"},
+         .meaning = COMMAND_OF(
+             "script") "false every 1s within 1s rise 2 fall 3 weight 0; check "
+                       "command /bin/sh -c true every 2s within 1s rise 2 fall 2 weight 0"},
+    };
+
+    (void)state;
+    assert_both_readers(examples, ARRAY_SIZE(examples));
+}
+
 #define SHAWLY            "VIRTUAL_IP=198.51.100.9", "VIRTUAL_MASK=24", "VRID=40"
 #define TIMING            " every 1s within 1s rise 2 fall 3 weight 0"
 #define PORT_AT(endpoint) "priority 150; vip 198.51.100.9 after 0s; check port " endpoint TIMING
@@ -316,6 +339,7 @@ int main(void)
         cmocka_unit_test(test_the_examples_of_osixia),
         cmocka_unit_test(test_the_examples_of_arcts),
         cmocka_unit_test(test_the_examples_of_visibilityspots),
+        cmocka_unit_test(test_a_check_command_has_the_defaults_of_its_image),
         cmocka_unit_test(test_the_examples_of_shawly),
         cmocka_unit_test(test_check_ip_never_selects_another_host_on_the_network),
     };

@@ -14,8 +14,6 @@
  * containers are ready after Docker restarts, so it delays preemption. A swarm needs 5 to 10 s. */
 #define IMAGE_PREEMPT_DELAY_S 15
 
-#define IMAGE_CHECK_INTERVAL_DEFAULT "1" /* seconds; the timeout defaults to the interval */
-
 enum image_role {
     IMAGE_UNUSED,
     IMAGE_PEERS,
@@ -31,6 +29,7 @@ enum image_role {
     IMAGE_PASSWORD,
     IMAGE_NOTIFY,
     IMAGE_CHECK_SCRIPT,
+    IMAGE_CHECK_COMMAND,
     IMAGE_CHECK_PORT,
     IMAGE_CHECK_IP,
     IMAGE_CHECK_INTERVAL,
@@ -101,8 +100,21 @@ uint8_t image_differing_priority(const struct image_variable *all);
 unsigned image_router_id(const struct image_variable *all);
 /* Returns the variable that names the interface, or NULL if the route to the VIP decides. */
 const struct image_variable *image_interface(const struct image_variable *all);
-/* Returns true if a script or a port is checked. */
+/* Returns true if a script, a command or a port is checked. */
 bool image_checks_service(const struct image_variable *all);
+/* Returns true if a variable with this role has a command as its value. */
+bool image_is_command(enum image_role role);
+
+/* A check of the service, with the defaults of the image that has its variable. */
+struct image_check {
+    enum image_role role;
+    const char *name;
+    const char *interval; /* in seconds, like the timeout */
+    const char *timeout;  /* NULL: the interval */
+    const char *fall;
+};
+
+extern const struct image_check image_script_check, image_command_check, image_port_check;
 
 #define IMAGE_ITEM_MAX 127 /* bytes in one item of a list */
 

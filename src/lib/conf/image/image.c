@@ -239,15 +239,26 @@ void image_weight(const char *text, char ret[static IMAGE_ITEM_MAX + 1])
     (void)snprintf(ret, IMAGE_ITEM_MAX + 1, "%s%.64s", is_positive ? "-" : "", text);
 }
 
+/* Like image_next_item(), but skips comments, which end with their line as in keepalived.conf. */
+static bool next_outside_comment(const char **text, char ret[static IMAGE_ITEM_MAX + 1])
+{
+    while (image_next_item(text, ret)) {
+        if (ret[0] != '#' && ret[0] != '!')
+            return true;
+        *text += strcspn(*text, "\n");
+    }
+    return false;
+}
+
 bool image_next_tracked(const char **text, struct image_tracked *ret)
 {
     char word[IMAGE_ITEM_MAX + 1];
 
     *ret = (struct image_tracked){.weight = "0"};
-    if (!image_next_item(text, ret->interface))
+    if (!next_outside_comment(text, ret->interface))
         return false;
-    for (const char *rest = *text; image_next_item(&rest, word); *text = rest)
-        if (strcmp(word, "weight") == 0 && image_next_item(&rest, word))
+    for (const char *rest = *text; next_outside_comment(&rest, word); *text = rest)
+        if (strcmp(word, "weight") == 0 && next_outside_comment(&rest, word))
             image_weight(word, ret->weight);
         else if (strcmp(word, "reverse") == 0)
             ret->is_reverse = true;

@@ -233,6 +233,7 @@ static void say_failed(const struct doctor *doctor, const struct snapshot_check 
 
         say_denied(doctor, subject, conf_word(&doctor->conf, socket, 0), line);
     } else if (check != NULL && check->kind == CONF_CHECK_EXEC &&
+               strstr(detail, IPC_DETAIL_PING) == NULL &&
                strstr(detail, "Operation not permitted") != NULL) {
         doctor_say(
             line, DOCTOR_FAIL,

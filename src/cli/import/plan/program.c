@@ -5,6 +5,7 @@
 
 #include "common/array.h"
 #include "conf/conf.h"
+#include "script/ping.h"
 #include "script/script.h"
 
 #include <string.h>
@@ -169,7 +170,9 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
                  site->statement->text);
     note_shell_syntax(plan, site, &ret->words);
     ret->exec = exec_of(plan, site, &ret->words);
-    if (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words))
+    /* Even nobody gains a privilege by running ping, which has a file capability. */
+    ret->runs_ping = ret->exec != NULL && ping_is_run_by(ret->exec);
+    if (ret->runs_ping || (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words)))
         ret->user = plan_name(plan->arena, user)[0] != '\0' ? plan_name(plan->arena, user) : "root";
     note_reliance(plan, site, ret);
     return ret->exec != NULL;
@@ -181,8 +184,8 @@ void program_note_user(struct plan *plan, const struct program *program, const s
         return;
     note_add(
         plan->notes, REVIEW_AT(*place),
-        "%.80s ran as %s, and now runs without privileges. To keep its user, run: " SCRIPT_ENABLE,
-        program->words.all[0], program->user);
+        "%.80s ran as %s, and now runs without privileges%s. To keep its user, run: " SCRIPT_ENABLE,
+        program->words.all[0], program->user, program->runs_ping ? ", which ping needs" : "");
 }
 
 #define NAME_BYTES "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"

@@ -22,6 +22,7 @@ struct program {
     struct words words; /* the command, split as keepalived does */
     const char **exec;  /* the command for vipgossip.conf, with an absolute path */
     const char *user;   /* NULL: the program needs no privileges */
+    bool runs_ping;
 };
 
 /* Converts a script. Returns false, after adding a note, if keepalived would not run it or it

@@ -132,6 +132,8 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
         problems_remedy(view, "%s", advice_clear_failure(view->facts, view->self).text);
     else if (is_recovering)
         problems_remedy(view, "wait until it has passed `rise` times in a row");
+    else if (problems_remedy_for_ping(check) != NULL)
+        problems_remedy(view, "%s", problems_remedy_for_ping(check));
     else if (check->weight > 0)
         problems_remedy(view,
                         "repair the checked service. Its failure raises the priority of %s; if it "

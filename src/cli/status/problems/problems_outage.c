@@ -2,8 +2,12 @@
 /* The remedies for a VIP that is down, and the verdicts that no other rule explains. */
 #include "problems/problems_outage.h"
 
+#include "ipc/checker.h"
+#include "script/script.h"
 #include "shared/json_field.h"
 #include "status/peer.h"
+
+#include <string.h>
 
 /* Returns the check whose failure has caused the VIP's outage, or NULL. */
 static const struct snapshot_check *find_blamed_check(const struct view *view,
@@ -16,11 +20,23 @@ static const struct snapshot_check *find_blamed_check(const struct view *view,
     return NULL;
 }
 
+const char *problems_remedy_for_ping(const struct snapshot_check *check)
+{
+    if (!check->error || check->detail == NULL ||
+        strncmp(check->detail, IPC_DETAIL_PING, strlen(IPC_DETAIL_PING)) != 0)
+        return NULL;
+    return "a check has no privilege for ping. Use a `gateway` check instead; or, under systemd, "
+           "set the check's `user` and run '" SCRIPT_ENABLE "', or set the sysctl "
+           "net.ipv4.ping_group_range to \"0 2147483647\"";
+}
+
 static struct advice_text advise_repair(const struct view *view, const struct snapshot_vip *vip,
                                         const struct snapshot_check *check)
 {
     const char *node = snapshot_text_or(vip->holder, "a candidate");
 
+    if (check != NULL && problems_remedy_for_ping(check) != NULL)
+        return advice_format("%s", problems_remedy_for_ping(check));
     if (check != NULL && check->holder_only && vip->holder == NULL)
         return advice_clear_failure(view->facts, ADVICE_EACH);
     if (check != NULL && check->holder_only)

@@ -4,26 +4,132 @@
 #include "base/spawn.h"
 #include "checks/task.h"
 
+#include "script/ping.h"
+
+#include <errno.h>
+#include <linux/capability.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/xattr.h>
+#include <unistd.h>
 
 #define NAME_TEXT (CONF_NAME_MAX + 32)
 
 static const char search_path[] = "PATH=" SCRIPT_PATH;
 
+struct exec_check {
+    int exit_code; /* of the last run that failed, like `line` */
+    char line[IPC_DETAIL_MAX];
+    bool is_ping_ruled_out; /* since the last reload, by a search or by a success */
+};
+
+static bool is_delegated(const struct task *task)
+{
+    return task->check->user.count > 0 && delegate_is_enabled();
+}
+
+static void report_exit(struct task *task, bool is_ping)
+{
+    const struct exec_check *state = task->state;
+    const char *colon = state->line[0] != '\0' ? ": " : "";
+
+    if (is_ping)
+        task_done(task, IPC_OUTCOME_ERROR, IPC_DETAIL_PING "; exit code %d%s%s", state->exit_code,
+                  colon, state->line);
+    else
+        task_done(task, IPC_OUTCOME_FAILED, "exit code %d%s%s%s", state->exit_code,
+                  task->check->user.count > 0 && !is_delegated(task) ? DELEGATE_HINT : "", colon,
+                  state->line);
+}
+
+/* --- failures that ping causes --- */
+
+struct failed_run {
+    const char *arguments[CONF_ARGUMENTS_MAX + 1];
+    const char *line;
+};
+
+/* Without CAP_NET_RAW, ping needs net.ipv4.ping_group_range. The kernel also refuses to run a ping
+ * that has a file capability which the bounding set lacks. */
+static bool is_ping_denied(void)
+{
+    const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, IPPROTO_ICMP);
+
+    if (fd < 0)
+        return errno == EACCES;
+    (void)close(fd);
+    return prctl(PR_CAPBSET_READ, CAP_NET_RAW, 0, 0, 0) == 0 &&
+           getxattr("/bin/ping", "security.capability", NULL, 0) > 0;
+}
+
+/* Runs in a child, because reading a script may block. Returns 0 if ping is the cause. */
+static int search_for_ping(const void *arg)
+{
+    const struct failed_run *run = arg;
+
+    return is_ping_denied() && (ping_is_in_text(run->line) || ping_is_run_by(run->arguments)) ? 0
+                                                                                              : 1;
+}
+
+static void on_searched(void *arg, enum spawn_end end, int number, const char *line)
+{
+    struct task *task = arg;
+    struct exec_check *state = task->state;
+
+    (void)line;
+    state->is_ping_ruled_out = end != SPAWN_EXITED || number != 0;
+    report_exit(task, !state->is_ping_ruled_out);
+}
+
+/* Reports a failed run, after finding out whether it could not ping. Scripts usually discard ping's
+ * message, and the operator would then look for the fault in the service. */
+static void diagnose_exit(struct task *task, int code, const char *line)
+{
+    struct exec_check *state = task->state;
+    struct failed_run run = {.line = line};
+    const struct spawn_plan plan = {.work = search_for_ping,
+                                    .work_arg = &run,
+                                    .lingering = &task->lingering,
+                                    .ended = on_searched,
+                                    .arg = task};
+    struct spawn *spawn = NULL;
+
+    state->exit_code = code;
+    ipc_text_set(state->line, sizeof(state->line), line);
+    (void)spawn_arguments(task->conf, &task->check->target, run.arguments);
+    if (state->is_ping_ruled_out || is_delegated(task) || task->is_overdue ||
+        spawn_start(task->loop, &plan, &spawn) < 0)
+        report_exit(task, false);
+    else
+        task->run = spawn;
+}
+
+static void forget_search(struct task *task)
+{
+    struct exec_check *state = task->state;
+
+    state->is_ping_ruled_out = false;
+}
+
+/* --- the run --- */
+
 static void on_ended(void *arg, enum spawn_end end, int number, const char *line)
 {
     struct task *task = arg;
+    struct exec_check *state = task->state;
     const char *colon = line[0] != '\0' ? ": " : "";
 
     switch (end) {
     case SPAWN_EXITED:
-        if (number == 0)
+        if (number == 0) {
+            state->is_ping_ruled_out = true;
             task_done(task, IPC_OUTCOME_OK, "%s", line[0] != '\0' ? line : "exit code 0");
-        else
-            task_done(task, IPC_OUTCOME_FAILED, "exit code %d%s%s%s", number,
-                      task->check->user.count > 0 && !delegate_is_enabled() ? DELEGATE_HINT : "",
-                      colon, line);
+        } else {
+            diagnose_exit(task, number, line);
+        }
         break;
     case SPAWN_SIGNALED:
         task_done(task, IPC_OUTCOME_FAILED, "killed by signal %d (%s)%s%s", number,
@@ -70,4 +176,7 @@ static void stop(struct task *task)
     spawn_kill(task->run);
 }
 
-const struct task_kind check_exec = {.start = start, .stop = stop};
+const struct task_kind check_exec = {.state_size = sizeof(struct exec_check),
+                                     .configure = forget_search,
+                                     .start = start,
+                                     .stop = stop};

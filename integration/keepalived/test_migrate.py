@@ -203,6 +203,25 @@ def test_status_and_doctor_are_true_at_every_step(make_hosts, place):
 
 
 @pytest.mark.long
+@pytest.mark.two_holders("a leftover keepalived")
+def test_doctor_advises_disabling_a_keepalived_that_returns_on_a_standby(make_hosts):
+    cluster, hosts = make_hosts(instance(VIP, 150), instance(VIP, 100))
+    prepare(hosts)
+    finish(cluster, hosts, {VIP: "n1"})
+    hosts[1].shell("systemctl enable --now keepalived")
+    cluster.wait_until(lambda: "address_added_locally" in hosts[0].facts()["problem_codes"],
+                       "the holder reports keepalived's address")
+    on_holder, on_standby = map(complaints, hosts)
+    assert "migrate" not in str((on_holder, on_standby))
+    disable = "systemctl disable --now keepalived"
+    assert f"'{disable}' on {cluster['n2'].host.v4}" in on_holder["vrrp"]
+    assert all(f"'{disable}' on this host" in on_standby[name] for name in ("address", "rivals"))
+    hosts[1].shell(disable)
+    cluster.wait_until(lambda: all(host.facts()["status"] == "ok" for host in hosts), "all is well")
+    cluster.wait_holder("n1")
+
+
+@pytest.mark.long
 def test_a_master_that_is_prepared_first_names_the_other_hosts(make_hosts):
     cluster, hosts = make_hosts(instance(VIP, 150), instance(VIP, 100))
     prepare(hosts[:1])

@@ -34,6 +34,23 @@ static bool find_origin(const struct doctor *doctor, const char *address,
     return false;
 }
 
+/* Returns true, after setting the remedy, if the cluster has already replaced the keepalived that
+ * has this address on `host`. */
+static bool advise_leftover(const struct doctor *doctor, const struct conf_address *address,
+                            const char *host, struct doctor_line *line)
+{
+    const struct conf_vip *vip = doctor_find_vip(doctor, address);
+    const char *holder = vip != NULL ? snapshot_vip(doctor->status, vip->name)->holder : NULL;
+
+    if (holder == NULL || snapshot_is_migrating(doctor->status, NULL))
+        return false;
+    doctor_remedy(line,
+                  "vipgossip already serves the VIP on %s, so %s on %s; if keepalived has other "
+                  "work there, remove the VIP from its configuration instead",
+                  holder, doctor_advise_disable(doctor, "keepalived").text, host);
+    return true;
+}
+
 #define ADVICE_IF_NEEDED \
     "If this host needs the address, give the VIP an unused address; otherwise "
 
@@ -54,7 +71,8 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
         doctor_has_keepalived_setup(doctor)) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by keepalived (pid %ld)", text,
                    interface, pid);
-        doctor_remedy_migrate(doctor, line);
+        if (!advise_leftover(doctor, &address->address, ADVICE_HERE, line))
+            doctor_remedy_migrate(doctor, line);
     } else if (link != NULL && link->isolated && address->address.family == AF_INET &&
                (link->ifindex == KERNEL_LOOPBACK || strcmp(link->name, "kube-ipvs0") == 0)) {
         doctor_say(line, DOCTOR_FAIL,
@@ -142,37 +160,40 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
 }
 
-/* Finds a file of keepalived that contains a VIP's address. */
-static bool find_keepalived_file(const struct doctor *doctor, char ret_path[static DOCTOR_PATH_MAX],
-                                 char ret_address[static CONF_ADDRESS_TEXT])
+/* Returns a VIP's address that a file of keepalived contains, or NULL. */
+static const struct conf_address *find_keepalived_file(const struct doctor *doctor,
+                                                       char ret_path[static DOCTOR_PATH_MAX])
 {
     for (unsigned i = 0; doctor->has_conf && i < doctor->conf.address_count; i++) {
-        (void)conf_address_text(&doctor->conf.addresses[i], false, ret_address);
-        if (doctor_mentions(doctor, "/etc/keepalived", ret_address, ret_path))
-            return true;
+        const struct conf_address *address = &doctor->conf.addresses[i];
+
+        if (doctor_mentions(doctor, "/etc/keepalived", CONF_ADDRESS_STRING(address), ret_path))
+            return address;
     }
-    return false;
+    return NULL;
 }
 
 bool doctor_has_keepalived_setup(const struct doctor *doctor)
 {
-    char address[CONF_ADDRESS_TEXT];
     char path[DOCTOR_PATH_MAX];
 
-    return doctor_has_systemd(doctor) && find_keepalived_file(doctor, path, address);
+    return doctor_has_systemd(doctor) && find_keepalived_file(doctor, path) != NULL;
 }
 
 void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
 {
-    char text[CONF_ADDRESS_TEXT];
     char path[DOCTOR_PATH_MAX];
     long pid;
     const char *daemon = doctor_find_other_daemon(doctor, &pid);
-    const bool mentions = find_keepalived_file(doctor, path, text);
+    const struct conf_address *address = find_keepalived_file(doctor, path);
+    const bool mentions = address != NULL;
 
     if (mentions && daemon != NULL) {
         doctor_say(line, DOCTOR_FAIL, "%s is running (pid %ld), and %s contains the VIP %s", daemon,
-                   pid, path, text);
+                   pid, path, CONF_ADDRESS_STRING(address));
+        if (strcmp(daemon, "keepalived") == 0 &&
+            advise_leftover(doctor, address, ADVICE_HERE, line))
+            return;
         if (doctor_can_migrate(doctor, daemon))
             doctor_remedy_migrate(doctor, line);
         else
@@ -187,7 +208,7 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
                    path);
     } else if (mentions) {
         doctor_say(line, DOCTOR_WARN, "keepalived is not running, but %s still contains the VIP %s",
-                   path, text);
+                   path, CONF_ADDRESS_STRING(address));
         doctor_remedy(line, "To keep it from starting at boot, %s",
                       doctor_advise_disable(doctor, "keepalived").text);
     } else if (daemon != NULL) {
@@ -456,6 +477,8 @@ static void judge_vrrp_router(const struct doctor *doctor, const struct vrrp_adv
                    "%s advertises %s (VIP %s) by VRRP, with router id %u and priority %u", from,
                    conf_address_text(&speaker->addresses[i], false, text), vip->name,
                    (unsigned)speaker->id, (unsigned)speaker->priority);
+        if (advise_leftover(doctor, &speaker->addresses[i], from, line))
+            return;
         if (doctor_has_keepalived_setup(doctor))
             doctor_remedy_migrate(doctor, line);
         else

@@ -331,6 +331,13 @@ static const char *print_result(struct plan *plan, FILE *out)
 
     if (plan->vip_count == 0)
         return "no vrrp_instance with an address was found";
+    if (plan->has_too_many_devices)
+        return arena_format(
+            plan->arena,
+            "the addresses are on more than %d interfaces, which is the limit of a "
+            "cluster; split the instances into two files, and run two clusters with "
+            "different ports",
+            VIPS_MAX);
     FILE *stream = open_memstream(&text, &length);
     if (stream == NULL)
         return "out of memory";

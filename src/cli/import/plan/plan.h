@@ -20,7 +20,9 @@ struct plan_node {
     const char *name;
     const char *addresses[CONF_PATHS_MAX];
     unsigned address_count;
-    int priority; /* the priority if it is the same for every VIP; otherwise 0 */
+    int priority;                  /* the priority if it is the same for every VIP; otherwise 0 */
+    const char *devices[VIPS_MAX]; /* those that have an address; the daemon watches no more */
+    unsigned device_count;
 };
 
 struct plan_address {
@@ -91,6 +93,7 @@ struct plan {
     struct plan_vip vips[VIPS_MAX];
     unsigned vip_count;
     unsigned address_count; /* total for all VIPs */
+    bool has_too_many_devices;
     unsigned route_count;
     struct plan_check checks[CHECKS_MAX];
     unsigned check_count;

@@ -182,6 +182,18 @@ static void note_mac_differs(struct plan *plan, const struct plan_vip *vip)
              vip->name);
 }
 
+static void count_device(struct plan *plan, const struct source *source)
+{
+    struct plan_node *node = &plan->nodes[source->node];
+
+    if (value_is_among(node->devices, node->device_count, source->device))
+        return;
+    if (node->device_count < VIPS_MAX)
+        node->devices[node->device_count++] = source->device;
+    else
+        plan->has_too_many_devices = true;
+}
+
 static void address_add(struct plan *plan, const struct source *source, const struct member *member)
 {
     const struct value_address *value = &member->value;
@@ -214,6 +226,7 @@ static void address_add(struct plan *plan, const struct source *source, const st
         return;
     }
     attach_instance(plan, vip, source);
+    count_device(plan, source);
     if (!is_new)
         return;
     struct plan_vip *one = &plan->vips[vip];

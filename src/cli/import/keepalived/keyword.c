@@ -13,9 +13,11 @@ enum handling {
     CONVERTED, /* another module converts it, or it has no effect on behaviour */
     INFO,      /* gets a NOTE_INFO */
     REVIEW,    /* gets a NOTE_REVIEW */
+    DELAY,     /* the same, followed by the unit's lines for a delay of that many seconds */
 };
 
-#define UNKNOWN_SHOWN_MAX 3 /* avoids a flood of notes if the wrong file is passed */
+#define UNKNOWN_SHOWN_MAX 3     /* avoids a flood of notes if the wrong file is passed */
+#define UNIT_DELAY_MAX_MS 60000 /* systemd allows 90 s for a start */
 
 struct keyword {
     const char *name;
@@ -42,7 +44,7 @@ struct keyword {
 #define WHY_SERVER_OPTION "not needed without virtual_server."
 #define WHY_HOST_SETTING  "not converted. Move it to the network configuration of the host."
 #define WHY_START_DELAY \
-    "not converted. A starting node listens for its peers before it takes a VIP."
+    "not converted. For the same delay, run 'systemctl edit vipgossipd' and add under [Service]:"
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */
 static const struct keyword sections[] = {
@@ -101,8 +103,8 @@ static const struct keyword globals[] = {
     {"vrrp_gna_interval", INFO, WHY_GARP},
     {"vrrp_min_garp", INFO, WHY_GARP},
     {"vrrp_garp_extra_if", INFO, WHY_GARP_REFRESH},
-    {"vrrp_startup_delay", REVIEW, WHY_START_DELAY},
-    {"vrrp_delay_after_boot", REVIEW, WHY_START_DELAY},
+    {"vrrp_startup_delay", DELAY, WHY_START_DELAY},
+    {"vrrp_delay_after_boot", DELAY, WHY_START_DELAY},
     {"vrrp_mcast_group4", INFO, WHY_VRRP},
     {"vrrp_mcast_group6", INFO, WHY_VRRP},
     {"vrrp_down_timer_adverts", INFO, WHY_DOWN_TIMER},
@@ -162,7 +164,9 @@ static const struct keyword instance[] = {
     {"virtual_rules", REVIEW, "not converted. Configure the rules permanently on every node."},
     {"linkbeat_use_polling", INFO, WHY_LINK_POLLING},
     {"track_src_ip", INFO, "not needed. A node that has lost its own address holds no VIP."},
-    {"vrf", REVIEW, "not converted. Set interface to a member of the VRF."},
+    {"vrf", REVIEW,
+     "not converted. Heartbeats do not work in a VRF, so set heartbeat_interface to an interface "
+     "outside it."},
     {"no_accept", REVIEW, "not converted. The holder accepts packets addressed to the VIP."},
     {"strict_mode", REVIEW, "not converted. The holder accepts packets addressed to the VIP."},
     {"no_virtual_ipaddress", REVIEW, "not converted. A VIP needs an address."},
@@ -246,6 +250,17 @@ static const struct keyword *table_of(const char *section)
     return NULL;
 }
 
+static void note_delay(struct notes *notes, const struct note *what, const struct keyword *keyword,
+                       const char *seconds)
+{
+    const int64_t delay_ms = value_ms(notes->arena, seconds, -1);
+
+    if (delay_ms != 0)
+        note_add(notes, what, "%s: %s ExecStartPre=/bin/sleep %.32s%s", keyword->name,
+                 keyword->reason, seconds,
+                 delay_ms > UNIT_DELAY_MAX_MS ? " and TimeoutStartSec=infinity" : "");
+}
+
 static void note_keyword(struct notes *notes, const struct statement *statement,
                          const struct keyword *keyword, const void *subject)
 {
@@ -258,6 +273,8 @@ static void note_keyword(struct notes *notes, const struct statement *statement,
     if (keyword == NULL)
         note_add(notes, &what, "%.80s: skipped, because it is not a known keyword in this section.",
                  statement->text);
+    else if (keyword->handling == DELAY)
+        note_delay(notes, &what, keyword, tree_word(statement, 1));
     else if (keyword->handling != CONVERTED)
         note_add(notes, &what, "%.80s: %s", keyword->name, keyword->reason);
 }

@@ -135,6 +135,35 @@ class Files(unittest.TestCase):
         multicast = PLAIN.replace("state", "use_vmac 01:00:5e:00:00:01\nstate")
         self.assertIn("vipgossipd would reject the result", self.read(multicast.encode(), 2))
 
+    def test_a_startup_delay_gets_its_equivalent(self):
+        def notes(line, code):
+            self.read(f"global_defs {{\n{line}\n}}\n{PLAIN}".encode(), code)
+            return run("f.conf", cwd=self.directory).stderr.decode()
+
+        self.assertIn(": ExecStartPre=/bin/sleep 5.5\n", notes("vrrp_startup_delay 5.5", 1))
+        self.assertIn("/bin/sleep 120 and TimeoutStartSec=", notes("vrrp_delay_after_boot 120", 1))
+        self.assertEqual(notes("vrrp_startup_delay 0", 0), "")
+
+    def test_addresses_on_more_than_32_interfaces_are_refused(self):
+        def router(count):
+            return "".join(f"vrrp_instance v{n} {{\ninterface lan.{n}\nvirtual_router_id {n}\n"
+                           f"virtual_ipaddress {{ 10.18.{n}.1/24 }}\n}}\n"
+                           for n in range(1, count + 1)).encode()
+
+        self.read(router(32))
+        self.assertIn("on more than 32 interfaces", self.read(router(33), 2))
+
+    def test_a_check_that_pings_keeps_even_the_user_nobody(self):
+        script = self.directory / "check"
+        script.write_text("#!/bin/sh\nping -c 1 10.1.0.254 >/dev/null 2>&1\n")
+        script.chmod(0o755)
+        text = (f"vrrp_script gw {{\nscript {script}\nuser nobody\n}}\n"
+                + PLAIN.replace("state MASTER", "track_script { gw }"))
+        self.assertIn(b'user = "nobody"', self.read(text.encode(), 1))
+        self.assertIn(b"which ping needs", run("f.conf", cwd=self.directory).stderr)
+        script.write_text("#!/bin/sh\nredis-cli ping\n")
+        self.assertNotIn(b"user =", self.read(text.encode()))
+
     def test_hosts_that_convert_their_own_files_agree_on_names(self):
         other = PLAIN.replace("web", "VI_2").replace("MASTER", "BACKUP\nnopreempt")
         shared = [re.findall(rb"^(?:cluster|vip| +address| +preempt\b).*", result, re.M)

@@ -166,3 +166,21 @@ def test_a_standby_of_an_earlier_release_waits_too(make_cluster):
         cluster.settle("n1")
     assert cluster.changes() == before
     assert 3.5 < failover_seconds(cluster, lambda: power_off(cluster)) < 6
+
+
+def test_a_lone_node_waits_after_a_boot_but_not_after_a_restart(make_cluster):
+    cluster = make_cluster(2, pause_tolerance="3s")
+    node = cluster["n1"]
+
+    def seconds_until_held():
+        begin = time.monotonic()
+        cluster.start("n1").wait_holder("n1")
+        seconds = time.monotonic() - begin
+        cluster.wait_agreed("n1", nodes=["n1"])
+        node.stop_cleanly()
+        return seconds
+
+    assert seconds_until_held() >= 4
+    timing.assert_below(seconds_until_held() * 1000, 3000, "a restart")
+    node.socket.with_name("control.sock.held").write_text("vipgossip-held 1 another-boot\n")
+    assert seconds_until_held() >= 4

@@ -100,6 +100,7 @@ services:
       # Two instances on one host would compete for the port.
       update_config:
         order: stop-first
+        failure_action: rollback
 networks:
   host:
     external: true

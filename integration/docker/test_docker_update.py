@@ -202,6 +202,28 @@ def test_a_daemon_that_fails_on_the_last_node_is_rolled_back_too(site, measure):
         site.all[0].sh("docker node update --availability active node-2")
 
 
+def test_the_key_is_not_rotated_while_a_node_is_paused(site):
+    manager, before = site.all[0], all_containers(site)
+    rotation = pages.block("docs/OPERATIONS.md", "service=")
+    phase = pages.block("docs/OPERATIONS.md", "replace_secret ").splitlines()[0]
+    manager.sh("docker node update --availability pause node-2")
+    try:
+        output = manager.sh(f"{rotation}{phase} || echo refused")
+    finally:
+        manager.sh("docker node update --availability active node-2")
+    assert output.startswith("node-2 is Pause") and output.endswith("refused")
+    assert manager.sh("docker secret ls --format '{{.Name}}'") == "vipgossip.key"
+    assert all_containers(site) == before
+
+
+def test_a_mistyped_image_leaves_every_node_its_status_page(site, measure):
+    assert measure("rollback_completed", image=f"{IMAGE}:mistyped") == [0, 0]
+    for host in site.all:
+        until(lambda: "vipgossip_build_info" in host.sh(
+            "busybox wget -qO- http://127.0.0.1:9712/metrics", check=False),
+            f"{host.name} serves its metrics")
+
+
 def test_the_manuals_commands_reach_the_daemon_while_two_containers_exist(overlapping):
     files = [paths.ROOT / "README.md", *(paths.ROOT / "docs").rglob("*.md")]
     choices = {found for file in files for found in re.findall(

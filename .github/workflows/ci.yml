@@ -24,9 +24,13 @@ jobs:
       image: debian:12
       # The tests make network namespaces, mount file systems and boot systemd.
       options: --privileged --init
+      volumes: ["/lib/modules:/lib/modules:ro"]
     steps:
-      - name: Install git, without which the checkout has no history
-        run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - name: Install kmod, and git, without which the checkout has no history
+        run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates kmod
+      - name: Load the module that Proxmox's firewall and Docker without its proxy need
+        run: modprobe br_netfilter
+        continue-on-error: true
       - uses: actions/checkout@v7
         with:
           # The tests run an earlier version beside this one.
@@ -64,10 +68,13 @@ jobs:
       image: debian:12
       options: --privileged --init
       # Overlays and Docker engines cannot keep their files on the container's own overlay.
-      volumes: [/tmp, /var/tmp, /var/cache/vipgossip-test]
+      volumes: [/tmp, /var/tmp, /var/cache/vipgossip-test, "/lib/modules:/lib/modules:ro"]
     steps:
-      - name: Install git, without which the checkout has no history
-        run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - name: Install kmod, and git, without which the checkout has no history
+        run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates kmod
+      - name: Load the module that Proxmox's firewall and Docker without its proxy need
+        run: modprobe br_netfilter
+        continue-on-error: true
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0

@@ -112,8 +112,11 @@ class Site:
     def add_third(self, place):
         self.boot("node-3", place)
         self.list_third(self.hosts["node-3"].host.v4)
+        if self.is_open:  # the closed cluster shows that the file is optional
+            self.first.write("webhook.url", "http://127.0.0.1/unused\n")
         text = self.first.sh(pages.block(PAGE, "tar -C"))
         self.hosts["node-3"].sh(f"{{ {pages.block(PAGE, 'base64 -d')}}} <<END\n{text}END\n")
+        assert ("webhook.url" in self.hosts["node-3"].sh("ls /etc/vipgossip")) == self.is_open
         self.settle()
 
     def settle(self, names=None):

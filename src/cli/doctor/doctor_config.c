@@ -93,10 +93,11 @@ static const char *find_unreadable_secret(const struct doctor *doctor)
     return doctor_needs_root_for(doctor, conf->webhook_file) ? conf->webhook_file : NULL;
 }
 
+/* The error may concern the cluster key, the node key or the webhook's file. */
 static void say_bad_key(const struct conf_error *error, struct doctor_line *line)
 {
     const char *advice = error->advice_at == 0
-                             ? "copy the key from another node"
+                             ? "correct that file, or its setting in the configuration"
                              : error->text + error->advice_at + strlen(CONF_ADVICE);
 
     doctor_say(line, DOCTOR_FAIL, "%.*s",

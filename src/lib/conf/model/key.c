@@ -169,6 +169,15 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     return -1;
 }
 
+static int webhook_file_check(const struct conf *conf, struct conf_error *error)
+{
+    const struct conf_place place = {conf->webhook_file, 0, "webhook_file", error};
+    if (conf->webhook_file_errno == ENOENT)
+        return conf_fail(&place, "cannot be opened: %s" CONF_ADVICE "%s", strerror(ENOENT),
+                         "write the webhook's URL into that file, or copy it from another node");
+    return conf->webhook_file_errno == 0 ? 0 : conf_fail_open(&place, conf->webhook_file_errno);
+}
+
 int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_error *error)
 {
     const struct conf_place variable = {NULL, 0, "VIPGOSSIP_KEY", error};
@@ -181,9 +190,8 @@ int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_e
         result = node_key_read(conf, &keys, error);
     if (result == 0)
         result = own_key_check(conf, &keys, error);
-    if (result == 0 && conf->webhook_file_errno != 0)
-        result = conf_fail_open(&(struct conf_place){conf->webhook_file, 0, "webhook_file", error},
-                                conf->webhook_file_errno);
+    if (result == 0)
+        result = webhook_file_check(conf, error);
     if (result == 0)
         *ret = keys;
     sodium_memzero(&keys, sizeof(keys));

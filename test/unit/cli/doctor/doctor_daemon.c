@@ -3,6 +3,7 @@
 #include "doctor_support.h"
 #include "skip.h"
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>
@@ -84,6 +85,19 @@ static void test_key_that_the_unit_cannot_read_fails_though_root_can(void **stat
     expect(patient, doctor_state_dir, DOCTOR_WARN, "is not writable by the user", "chown");
     (void)snprintf(conf->state_dir, sizeof(conf->state_dir), "%s/key", patient->root);
     expect(patient, doctor_state_dir, DOCTOR_FAIL, "is not a directory", "Set state_dir");
+}
+
+static void test_remedy_for_the_webhook_file_is_not_about_the_key(void **state)
+{
+    struct patient *patient = *state;
+    struct conf *conf = &patient->doctor.conf;
+
+    (void)strcpy(conf->key_text, "dmlwZ29zc2lwIHRlc3Qga2V5LCBub3QgYSBzZWNyZXQ=");
+    (void)snprintf(conf->webhook_file, sizeof(conf->webhook_file), "%s/url", patient->root);
+    conf->webhook_file_errno = ENOENT;
+    expect(patient, doctor_key, DOCTOR_FAIL, "webhook_file", "Write the webhook's URL");
+    conf->webhook_file_errno = EISDIR;
+    expect(patient, doctor_key, DOCTOR_FAIL, "webhook_file", "Correct that file");
 }
 
 static void test_this_host_is_one_node_or_is_told_why_not(void **state)
@@ -477,6 +491,7 @@ int main(void)
         CHECKED(test_kernels_that_lack_something_are_told_what_that_costs),
         CHECKED(test_unit_that_is_not_enabled_is_a_warning),
         CHECKED(test_key_that_the_unit_cannot_read_fails_though_root_can),
+        CHECKED(test_remedy_for_the_webhook_file_is_not_about_the_key),
         CHECKED(test_this_host_is_one_node_or_is_told_why_not),
         CHECKED(test_port_is_free_or_has_an_owner),
         CHECKED(test_daemon_that_does_not_answer_is_told_from_one_that_does_not_run),

@@ -159,7 +159,8 @@ def test_key_from_a_vault_needs_no_file(controller):
      "priorities for bb; allowed are the hosts of the group vipgossip, a."),
     ({"vipgossip_vips": [], "vipgossip_pools": [
         {"name": "lan", "address": "10.0.0.9", "priorities": {"bb": 250}}]}, "priorities for bb"),
-], ids=["package", "source", "witness", "sysctl", "priorities", "pool"])
+    ({"vipgossip_address": ["10.0.0.1", "lb1.example"]}, "write an IP address or a list of them"),
+], ids=["package", "source", "witness", "sysctl", "priorities", "pool", "address"])
 def test_what_would_be_misread_is_refused_before_the_first_node(controller, variables, why):
     done = controller.run_tasks("check", {
         "vipgossip_install": "none", "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}],
@@ -172,7 +173,7 @@ def test_the_source_may_be_below_the_home_directory(controller):
     (controller.directory / "clone").mkdir()
     (controller.directory / "clone/CMakeLists.txt").touch()
     done = controller.run_tasks("check", {
-        "vipgossip_install": "host", "vipgossip_source": "~/clone",
+        "vipgossip_install": "host", "vipgossip_source": "~/clone", "vipgossip_address": "10.0.0.1",
         "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}]})
     assert done.returncode == 0, done.stdout
 
@@ -237,6 +238,7 @@ def chosen_files(controller, systems, *arguments):
         "hosts": {name: {"system": system} for name, system in systems.items()},
         "vars": {"ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3",
                  "vipgossip_cluster": "lab", "vipgossip_release": str(at / "release"),
+                 "vipgossip_address": "10.0.0.1",
                  "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}]}}}))
     (at / "play.yml").write_text(json.dumps([{
         "hosts": "all", "gather_facts": False, "environment": "{{ system }}", "tasks": [

@@ -44,7 +44,8 @@ vipgossip_options: {}
 vipgossip_checks: []
 
 # ------------------------------------------------------------------------- this node (host_vars)
-# The node's address, or a list of addresses. The default is ansible_host.
+# The node's IP address, or a list of them. The default is ansible_host. If that is a name, the role
+# finds the address on the host.
 # vipgossip_address: 192.168.4.1
 vipgossip_priority: 100
 vipgossip_witness: false

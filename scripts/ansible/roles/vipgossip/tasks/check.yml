@@ -140,6 +140,20 @@
   run_once: true
   when: not vipgossip_rotating | default(false)
 
+- name: Check that vipgossip_address is no name
+  ansible.builtin.assert:
+    that: "[vipgossip_address] | flatten | map('string')
+      | reject('search', __vipgossip_address_form) | list | length == 0"
+    fail_msg: >-
+      vipgossip_address is {{ vipgossip_address }}: write an IP address or a list of them, or
+      remove the variable.
+    quiet: true
+  when: vipgossip_address is defined
+
+- name: Find the addresses that the inventory lacks
+  ansible.builtin.include_tasks: addresses.yml
+  when: __vipgossip_wanted_addresses | length > 0
+
 - name: Group the nodes by their current role
   ansible.builtin.group_by:
     key: "vipgossip_{{ 'new' if not __vipgossip_before else 'holder' if __vipgossip_before.vips

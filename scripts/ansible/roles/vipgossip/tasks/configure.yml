@@ -2,6 +2,11 @@
 # Key and configuration. What the daemon refuses is taken back, so that it does not find it at its
 # next start.
 ---
+# For a playbook that uses the role without check.yml.
+- name: Find the addresses that the inventory lacks
+  ansible.builtin.include_tasks: addresses.yml
+  when: __vipgossip_found_addresses is not defined and __vipgossip_wanted_addresses | length > 0
+
 - name: Read the key on the controller
   ansible.builtin.include_tasks: key_load.yml
   when: __vipgossip_lines is not defined

@@ -34,3 +34,27 @@ __vipgossip_deb: "{{ vipgossip_deb | default(__vipgossip_artifact | default(''),
 __vipgossip_package: /var/cache/vipgossip/package.deb
 __vipgossip_local: "{{ vipgossip_archive if vipgossip_install == 'archive'
   else vipgossip_source ~ '/build-ansible/' ~ vipgossip_install ~ '.tar.gz' }}"
+# The nodes whose addresses this run writes. In an open cluster, a file lists only its own node.
+__vipgossip_listed_nodes: "{{ ansible_play_batch if vipgossip_open | default(false) | bool
+  else __vipgossip_members }}"
+__vipgossip_given_addresses: >-
+  {%- set given = {} -%}
+  {%- for name in __vipgossip_listed_nodes -%}
+  {%- set _ = given.update({name: hostvars[name].vipgossip_address
+  | default(hostvars[name].ansible_host) | default(name)}) -%}
+  {%- endfor -%}
+  {{ given }}
+# The nodes whose address the role has to find. A loopback address in ansible_host, as for a
+# forwarded port, is of no use in the file of another node.
+__vipgossip_wanted_addresses: >-
+  {%- set wanted = [] -%}
+  {%- set is_shared = not vipgossip_open | default(false) | bool
+  and __vipgossip_members | length > 1 -%}
+  {%- for name, given in __vipgossip_given_addresses.items()
+  if hostvars[name].vipgossip_address is not defined
+  and (given | string is not search(__vipgossip_address_form)
+  or is_shared and given | string is match('127[.]|::1$')) -%}
+  {%- set _ = wanted.append(name) -%}
+  {%- endfor -%}
+  {{ wanted }}
+__vipgossip_address_form: "^([0-9]+[.]){3}[0-9]+$|:"

@@ -149,6 +149,7 @@
     - name: Report the failure
       ansible.builtin.fail:
         msg: >-
-          {{ inventory_hostname }} still runs its previous configuration, which was restored:
+          {{ inventory_hostname }} {{ 'still runs its previous configuration, which was restored'
+          if __vipgossip_before else 'cannot use the new configuration, and was not started' }}:
           {{ ansible_failed_result.stderr | default('', true)
           or ansible_failed_result.msg | default('', true) }}

@@ -15,7 +15,9 @@
         tasks_from: check
 
 - name: Deploy one node at a time
-  hosts: vipgossip_standby:vipgossip_holder:vipgossip_new
+  # Ansible warns about a group that does not exist.
+  hosts: "{{ ['vipgossip_standby', 'vipgossip_holder', 'vipgossip_new']
+    | select('in', groups) | join(':') or '!all' }}"
   become: true
   gather_facts: false
   any_errors_fatal: true

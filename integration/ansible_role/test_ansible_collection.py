@@ -91,15 +91,27 @@ def test_the_example_inventory_sets_what_the_readme_shows(controller):
         assert all(line.startswith(("#", "---")) for line in path.read_text().splitlines())
 
 
-@pytest.mark.parametrize("controller", ["2.14"], indirect=True)
-def test_no_command_of_the_readme_reads_the_key_as_an_inventory(controller):
+@pytest.mark.parametrize("path,source,warns", [
+    ("inventory/vipgossip-web.key", "inventory", True),
+    ("inventory/vipgossip-web.key", "inventory/hosts.yml", False),
+    ("inventory/keys/web.key", "./inventory/", True),
+    ("inventory/.web.key", "inventory", False),
+    ("inventory/group_vars/web.key", "inventory", False),
+    ("inventory-web.key", "inventory", False),
+])
+@pytest.mark.parametrize("controller", ansible.VERSIONS, indirect=True)
+def test_the_role_warns_exactly_if_ansible_prints_the_key(controller, path, source, warns):
     write_inventory(controller)
-    (controller.directory / "inventory/vipgossip-web.key").write_text(f"{'k' * 43}=\n")
-    sources = set(re.findall(r"ansible\S* -i (\S+)", (ansible.ROLE / "README.md").read_text()))
-    assert sources
-    for source in sources:
-        listed = good(controller.run("ansible-inventory", "-i", source, "--graph"))
-        assert "node-1" in listed and "kkk" not in listed
+    key = controller.directory / path
+    key.parent.mkdir(exist_ok=True)
+    key.write_text(f"{'k' * 43}=\n")
+    assert ("kkk" in good(controller.run("ansible-inventory", "-i", source, "--graph"))) == warns
+    (controller.directory / "play.yml").write_text(json.dumps([{
+        "hosts": "vipgossip", "gather_facts": False, "tasks": [{"ansible.builtin.include_role": {
+            "name": str(ansible.ROLE), "tasks_from": "check"}}]}]))
+    output = good(controller.run("ansible-playbook", "-i", source, "-c", "local", "-e",
+                                 f"vipgossip_install=none vipgossip_key_path={key}", "play.yml"))
+    assert ("WARNING: the cluster key" in output) == warns and "kkk" not in output
 
 
 def follow_step_3(controller, site):
@@ -116,8 +128,10 @@ def follow_step_3(controller, site):
     preview, deploy = pages.block(PAGE, "ansible-playbook").splitlines()
 
     def run(command):
-        return good(controller.run("sh", "-c", f"echo {stock.PASSWORD} | setsid -w {command}",
-                                   inside=lambda words: site.client.ns.command(*words)))
+        output = good(controller.run("sh", "-c", f"echo {stock.PASSWORD} | setsid -w {command}",
+                                     inside=lambda words: site.client.ns.command(*words)))
+        assert "WARNING]" not in output and "WARNING: the" not in output, output
+        return output
 
     run(preview)
     assert not any((host.root / "etc/vipgossip").exists() for host in site.hosts)
@@ -132,7 +146,8 @@ def test_the_first_steps_deploy_what_the_reader_asked_for(controller):
         follow_step_3(controller, site)
         assert site.roles(stock.VIP) == site.pair
         site.assert_configured([stock.VIP], [])
-    assert (controller.directory / "inventory/vipgossip-web.key").exists()
+    key = (controller.directory / "vipgossip-web.key").read_text()
+    assert key[:40] not in good(controller.run("ansible-inventory", "-i", "inventory", "--list"))
 
 
 @pytest.mark.parametrize("controller", ["2.19"], indirect=True)

@@ -9,8 +9,10 @@ vipgossip:
     # node-3: {ansible_host: 192.168.4.5, vipgossip_witness: true}
   vars:
     ansible_user: admin
+    ansible_python_interpreter: /usr/bin/python3
     vipgossip_release: /srv/vipgossip-release
     vipgossip_cluster: web
+    vipgossip_key_path: "{{ inventory_dir | dirname }}/vipgossip-web.key"
     vipgossip_vips:
       - {name: web, address: 192.168.4.100}
       # Where two holders would be worse than none, such as in front of a database:
@@ -25,5 +27,5 @@ vipgossip:
     # vipgossip_options:
     #   interval: 100ms
 
-    # The first run creates the key beside the inventory. To keep it in a vault instead:
+    # The first run creates the key in vipgossip_key_path. To keep it in a vault instead:
     #   head -c 32 /dev/urandom | base64 | ansible-vault encrypt_string --stdin-name vipgossip_key

@@ -60,7 +60,7 @@ vipgossip_witness: false
 # The new key, during rotate-key.yml.
 # vipgossip_key_next: !vault ...
 # Otherwise this file on the controller, which the first run creates with mode 0600. It may be
-# encrypted with ansible-vault afterwards.
+# encrypted with ansible-vault afterwards. If -i names a folder, choose a path outside it.
 vipgossip_key_path: "{{ inventory_dir }}/vipgossip-{{ vipgossip_cluster }}.key"
 
 # ----------------------------------------------------------------------------------- installation

@@ -120,6 +120,28 @@
     quiet: true
   run_once: true
 
+# Ansible reads every file below such a folder, except hidden ones and those with variables.
+- name: Warn about a key that Ansible would print as a host name
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: the cluster key {{ vipgossip_key_path }} is in the inventory folder
+      {{ __vipgossip_exposing | first }}, where Ansible reads it as a host name and prints it. Move
+      the file out of that folder, and set vipgossip_key_path to its new place. If other people can
+      read Ansible's output, then run rotate-key.yml.
+  vars:
+    __vipgossip_exposing: >-
+      {%- set path = vipgossip_key_path | expanduser | realpath -%}
+      {%- set configured = query('ansible.builtin.config', 'DEFAULT_HOST_LIST') | flatten -%}
+      {%- set folders = [] -%}
+      {%- for source in (ansible_inventory_sources | list + configured) | map('realpath')
+      if path.startswith(source ~ '/')
+      and path[source | length:] is not search('/([.]|(group|host)_vars/)') -%}
+      {%- set _ = folders.append(source) -%}
+      {%- endfor -%}
+      {{ folders }}
+  run_once: true
+  when: vipgossip_key is not defined and __vipgossip_exposing | length > 0
+
 - name: Look for an unfinished key rotation
   ansible.builtin.stat:
     path: "{{ vipgossip_key_path }}.next"

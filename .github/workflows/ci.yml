@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: MIT
 # Runs the regular suite and the sanitizers for each change, and every long part each night. For a
 # tag vVERSION it then publishes the release folder as a GitHub release, and one image for all
-# processors in the repository's container registry. It attests both.
+# processors in the repository's container registry. It attests both. With the secret
+# APT_SIGNING_KEY (CONTRIBUTING.md), the release is also a signed apt repository.
 name: ci
 
 "on":
@@ -140,7 +141,7 @@ jobs:
       - name: Install the package on Ubuntu
         run: |
           sudo apt-get update
-          sudo apt-get install -y ./build-release/vipgossip_*_amd64.deb
+          sudo apt-get install -y apt-utils ./build-release/vipgossip_*_amd64.deb
           vipgossip --version | grep -F "${GITHUB_REF_NAME#v}"
       - name: Let its daemon hold a VIP, on a link that leads nowhere
         shell: sudo bash -e {0}
@@ -159,6 +160,16 @@ jobs:
           timeout 30 sh -c 'until ip address show trial | grep -F 192.0.2.100/; do sleep 1; done'
           vipgossip status --json
           systemctl stop vipgossipd
+      - name: Sign the apt index, if the repository has a key
+        env:
+          APT_SIGNING_KEY: ${{ secrets.APT_SIGNING_KEY }}
+        run: |
+          [ -n "$APT_SIGNING_KEY" ] || exit 0
+          GNUPGHOME=$(mktemp -d)
+          export GNUPGHOME
+          trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT
+          gpg --batch --import <<<"$APT_SIGNING_KEY"
+          scripts/apt-repository build-release
       - name: Begin the notes with the install commands
         run: >-
           scripts/release-notes build-release "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"

@@ -23,6 +23,9 @@ SUITES = ("bookworm", "trixie")
 USER, PASSWORD = "admin", "not-a-secret"
 KEY_PLACEHOLDER = "PASTE-THE-KEY-HERE"
 PATIENCE = 120
+# What scripts/release-notes expects beside the .deb.
+OTHER_RELEASE_FILES = ("vipgossip-0-1.x86_64.rpm", "vipgossip-0-linux-amd64.tar.gz", "stack.yml",
+                       "vipgossip-vipgossip-0.tar.gz")
 
 
 def missing() -> str | None:

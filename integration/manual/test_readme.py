@@ -14,8 +14,6 @@ from lab.stock import VIP
 pytestmark = pytest.mark.long
 HEADING = "Quick start"
 REPOSITORY = "http://127.0.0.1:8000/owner/name"
-OTHER_FILES = ("vipgossip-0-1.x86_64.rpm", "vipgossip-0-linux-amd64.tar.gz", "stack.yml",
-               "vipgossip-vipgossip-0.tar.gz")
 FAILOVER_MS = 1000
 FIREWALL = f"""#!/usr/sbin/nft -f
 flush ruleset
@@ -57,7 +55,7 @@ def site():
 
 def commands_of_the_notes(folder):
     """Returns the lines with which the release's notes download and install the .deb."""
-    for name in (stock.package().name, *OTHER_FILES):
+    for name in (stock.package().name, *stock.OTHER_RELEASE_FILES):
         (folder / name).touch()
     notes = subprocess.run([paths.ROOT / "scripts/release-notes", folder, REPOSITORY, "v1"],
                            capture_output=True, text=True, timeout=30, check=True).stdout

@@ -6,6 +6,8 @@ add_test(NAME package_context
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/context.py ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 add_test(NAME package_release_notes
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/release_notes.py ${CMAKE_SOURCE_DIR})
+add_test(NAME package_apt_repository
+  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/apt_repository.py ${CMAKE_SOURCE_DIR})
 add_test(NAME package_install_deps COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/install_deps.py)
 # Sanitizers bring libraries of their own.
 if(NOT VG_ASAN AND NOT VG_COVERAGE)

@@ -16,6 +16,7 @@ REPOSITORY = "https://github.example/Some-One/a-fork"
 INSTALLED = ("vipgossip_7.8.9_amd64.deb", "vipgossip-7.8.9-1.x86_64.rpm",
              "vipgossip-7.8.9-linux-amd64.tar.gz", "stack.yml", "vipgossip-vipgossip-7.8.9.tar.gz")
 OTHERS = ("vipgossip_7.8.9_arm64.deb", "vipgossip-7.8.9-image-amd64.tar.gz", "compose.yml")
+SIGNED = ("InRelease", "Packages", "vipgossip.asc")
 
 
 def notes(names, repository=REPOSITORY):
@@ -33,6 +34,15 @@ class Notes(unittest.TestCase):
         commands = "".join(re.findall(r"^```sh\n(.*?)^```$", text, re.M | re.S))
         self.assertEqual(re.findall(r"https:\S+", commands),
                          [f"{REPOSITORY}/releases/download/v7.8.9/{name}" for name in INSTALLED])
+
+    def test_they_offer_the_apt_repository_only_if_the_release_is_signed(self):
+        self.assertNotRegex(notes(INSTALLED).stdout, "repository|latest|apt upgrade")
+        text = notes(INSTALLED + SIGNED).stdout
+        self.assertIn(f"\nURIs: {REPOSITORY}/releases/latest/download/\n", text)
+        self.assertIn("\nSigned-By: ", text)
+        self.assertNotIn("trusted", text.lower())
+        for name in SIGNED[1:]:
+            self.assertEqual(notes({*INSTALLED, *SIGNED} - {name}).returncode, 1)
 
     def test_each_link_leads_to_a_page_at_the_tag(self):
         links = re.findall(r"\]\(([^)#]+)#?([^)]*)\)", notes(INSTALLED).stdout)

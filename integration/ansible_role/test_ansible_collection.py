@@ -77,6 +77,8 @@ def test_the_collection_has_every_playbook_and_finds_its_role(controller, instal
         assert tasks.count("vipgossip.vipgossip.vipgossip : Open the firewall") == 4, tasks
     good(controller.run("ansible-galaxy", "collection", "verify", "--offline",
                         "vipgossip.vipgossip"))
+    # Ansible Galaxy requires it in the top folder.
+    assert list(controller.directory.glob(".ansible/collections/*/vipgossip/vipgossip/README.md"))
 
 
 @pytest.mark.parametrize("controller", ["2.14"], indirect=True)

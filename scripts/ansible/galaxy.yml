@@ -7,7 +7,7 @@ namespace: "vipgossip"
 name: "vipgossip"
 version: "1.5.0"
 description: "Deploys and operates vipgossip, which keeps virtual IP addresses on a live node"
-readme: "roles/vipgossip/README.md"
+readme: "README.md"
 authors: ["the vipgossip authors"]
 license: ["MIT"]
 dependencies: {}

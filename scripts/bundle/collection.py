@@ -11,7 +11,8 @@ from bundle import files
 
 SOURCE = pathlib.Path(__file__).resolve().parents[1] / "ansible"
 # A clone may have its user's inventory and cluster key beside these.
-CONTENTS = ("inventory.example/hosts.yml", "meta/*.yml", "playbooks/*.yml", "roles/vipgossip/**/*")
+CONTENTS = ("README.md", "inventory.example/hosts.yml", "meta/*.yml", "playbooks/*.yml",
+            "roles/vipgossip/**/*")
 FORMAT = 1
 
 

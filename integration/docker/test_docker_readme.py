@@ -55,6 +55,14 @@ class Site:
         shutil.copy(paths.ROOT / "scripts/push-image", self.publisher.root() / "root")
         return self.publisher.sh("./push-image release")
 
+    def load(self):
+        """Loads the image as INSTALL.md says. Returns the line that names it for the deploy."""
+        block = pages.block(INSTALL, "docker load")
+        load, name = block.replace("VERSION", self.image.rpartition(":")[2]).splitlines(True)
+        for host in self.nodes:
+            quick_start.paste(host.init(), load)
+        return name
+
     def paste(self, commands):
         return quick_start.paste(self.nodes[0].init(), commands)
 
@@ -136,9 +144,8 @@ def test_a_published_compose_file_pulls_the_image(site):
 
 def test_a_loaded_image_needs_no_registry_and_a_deploy_without_variables_is_undone(site):
     site.make_swarm()
-    load, name = pages.block(INSTALL, "docker load").splitlines(True)
+    name = site.load()
     for host in site.nodes:
-        quick_start.paste(host.init(), load)
         host.sh(f"docker image inspect {site.image}")
     setup = quick_start.blocks(HEADING)[0]
     site.paste(name + setup)
@@ -154,16 +161,22 @@ def test_a_loaded_image_needs_no_registry_and_a_deploy_without_variables_is_undo
 
 def test_the_quick_start_and_the_upgrade_work_when_pasted_at_once(site):
     site.make_swarm()
-    load, name = pages.block(INSTALL, "docker load").splitlines(True)
-    for host in site.nodes:
-        quick_start.paste(host.init(), load)
+    name = site.load()
     setup, status = quick_start.blocks(HEADING)
     assert "as seen by node-1" in site.paste(f"{name}{setup}{status.rstrip()} || test $? = 1\n")
     until(site.is_complete, "status OK with three nodes")
-    upgrade = (f"{name}export VIPGOSSIP_KEEP_CONNECTIONS=1m\n" + setup.partition("\n")[2]
-               + pages.block(INSTALL, "while sleep"))
-    outage = http_client.longest_outage(site.hosts.client, VIP, lambda: site.paste(upgrade))
-    assert outage <= FAILOVER_SECONDS
+    newer = "localhost:0/vipgossip:newer"
+    for host in site.nodes:
+        host.sh(f"docker tag vipgossip {newer}")
+
+    def upgrade():
+        site.paste(f"export VIPGOSSIP_IMAGE={newer}\n" + setup.partition("\n")[2])
+        result = pages.block("docs/DOCKER.md", "docker service inspect")
+        until(lambda: site.paste(result) == "completed\n", "the update has ended")
+
+    assert http_client.longest_outage(site.hosts.client, VIP, upgrade) <= FAILOVER_SECONDS
+    for host in site.nodes:
+        assert host.sh("docker ps -f name=vipgossip --format '{{.Image}}'").split() == [newer] * 2
 
 
 def test_a_clone_is_enough_for_a_swarm(site):

@@ -247,7 +247,8 @@ def test_an_update_of_vipgossip_itself(stack, measure):
 
     def update_all():
         # The commands return after the first node.
-        stack[0].sh(pages.block("docs/INSTALL.md", "while sleep"))
+        for name in ("vipgossip", "serve"):
+            stack[0].sh(f"docker service update --no-resolve-image --force vipgossip_{name}")
         until(lambda: stack[0].sh(state).count('"State":"completed"') == 2, "all nodes are updated")
         settle(stack)
 

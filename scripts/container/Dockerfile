@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# docker build -t vipgossip -t localhost:0/vipgossip -f scripts/container/Dockerfile .
+# docker build -t vipgossip -t localhost:0/vipgossip:VERSION -f scripts/container/Dockerfile .
 # With the libraries of Debian 13: --build-arg BASE=debian:trixie-slim
 ARG BASE=debian:bookworm-slim
 ARG BUILD_BASE=${BASE}

@@ -30,7 +30,7 @@ x-options: &options
 services:
   vipgossip:
     # A swarm tries to pull before it starts a task. For an image from `docker load`, use the name
-    # localhost:0/vipgossip: nothing can listen on port 0, so the swarm gives up at once.
+    # localhost:0/vipgossip:VERSION. Nothing can listen on port 0, so the swarm gives up at once.
     image: ${VIPGOSSIP_IMAGE:-localhost:0/vipgossip}
     networks: [host]
     cap_drop: [ALL]

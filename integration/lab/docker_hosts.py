@@ -20,7 +20,7 @@ PACKAGES = ["systemd", "systemd-sysv", "dbus", "iproute2", "iptables", "nftables
             "docker.io", "busybox-static"]
 # Debian 12 has Docker 20.10. Debian testing has 28 or later, with the client in its own package.
 NEWER_SUITE, NEWER_PACKAGES = "testing", ["docker-cli"]
-# An update of stack.yml takes 40 s for each node, and as long again at the end.
+# An update of stack.yml takes 40 s for each node, and a minute at the end.
 PATIENCE_SECONDS = 300
 COMMAND_SECONDS = 900
 # The daemon's container in the stack. During an update there are two.

@@ -72,11 +72,12 @@ services:
         # The old daemon serves until the new one has its image, its configuration and its key.
         order: start-first
         parallelism: 1
-        # If the new daemon fails, Swarm must know that before the next node's turn. One that hangs
-        # takes 25 s to fail: two health checks of 4 + 5 s, and the grace period.
+        # If the new daemon fails, Swarm should know that before the next node's turn. One that hangs
+        # takes about 30 s to fail: the old daemon's exit, two health checks, and the grace period.
         delay: 35s
-        # Longer than the delay, after which Swarm first looks at a failure on the last node.
-        monitor: 37s
+        # Swarm ignores a later failure, and updates every node; a slow host needs about 50 s. But
+        # a node that is drained within this time also counts as a failure, so keep it short.
+        monitor: 55s
         failure_action: rollback
       # Swarm restarts a failed task, which would compete with a replacement that starts first.
       rollback_config:

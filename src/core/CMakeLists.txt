@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: MIT
 vg_library(core
-  SOURCES discovery/admission.c discovery/discovery.c discovery/join.c discovery/roster.c
+  SOURCES discovery/absence.c discovery/admission.c discovery/discovery.c discovery/join.c
+          discovery/roster.c
           beat.c core.c dispatch.c receive.c reconfigure.c trim.c verdict.c view.c
           conflicts/conflict.c conflicts/conflict_probe.c conflicts/leftover.c conflicts/linkprobe.c
-          conflicts/verify.c
+          conflicts/presence.c conflicts/verify.c
           holding/address.c holding/arbiter.c holding/claim.c holding/preserve.c holding/own.c
           holding/sole.c holding/split_brain.c holding/start.c holding/stop.c holding/vip.c
           holding/wait.c

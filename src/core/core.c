@@ -7,6 +7,7 @@
  *
  * discovery/: finds the other nodes of an open cluster
  *   discovery       schedules the search for other nodes
+ *   absence         forgets the members that are gone, and only those
  *   join            the seeds, and which of them have replied
  *   admission       handles a beacon: who may join, and which duplicate node keeps its name
  *   roster          the nodes that an open cluster should have
@@ -25,6 +26,7 @@
  *   conflict        foreign hosts that use the address of a VIP
  *   conflict_probe  probes for such hosts
  *   leftover        whether a silent node's kernel still has the address
+ *   presence        finds the nodes that run although their heartbeats do not arrive
  *   linkprobe       tells a dead holder from a cut-off standby
  *   verify          checks that the VIP is reachable on its holder
  *

@@ -5,6 +5,7 @@
 #include "conflicts/conflict.h"
 #include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
+#include "conflicts/presence.h"
 #include "conflicts/verify.h"
 #include "detection/reach.h"
 #include "detection/suspicion.h"
@@ -57,6 +58,8 @@ static void handle_discovery(struct core *core, const struct event *event)
     core->barred = event->discovery.barred;
     for (uint8_t vip = 0; is_admitted && vip < core->config.vip_count; vip++)
         conflict_freed(core, vip);
+    if (event->discovery.tests_links)
+        presence_test_links(core, event->discovery.probes_neighbours);
 }
 
 static void start_delays(struct core *core, uint64_t recovered_checks)
@@ -87,12 +90,14 @@ static void handle_check(struct core *core, const struct event *event)
 static void handle_link_probe(struct core *core, const struct event *event)
 {
     linkprobe_handle(core, event);
+    presence_on_link_probe(core, event);
     if (event->probe.result == LINK_RECEIVED)
         leftover_on_reception(core, event->probe.vip, event->probe.since);
 }
 
 static void handle_reach(struct core *core, const struct event *event)
 {
+    presence_note_frame(core, core_node_index(core, event->reach.peer));
     EACH_BIT (vip, reach_handle(core, event)) {
         vip_start_delay(core, vip);
         vip_announce_again(core, vip); /* the clients may have missed that this node holds it */

@@ -102,6 +102,7 @@ struct core {
     struct leftover leftovers[VIPS_MAX];
     struct overrides overrides[VIPS_MAX];
     struct link_report links[NODES_MAX];
+    struct mono neighbours_probed; /* when the keeper last had a neighbour to probe */
 
     /* Written by: holding */
     struct arbiter arbiters[VIPS_MAX];

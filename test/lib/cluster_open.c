@@ -203,6 +203,8 @@ void cluster_discover(struct cluster *cluster, uint8_t node, struct discovery_ev
     if (!is_active(host)) {
         return;
     }
+    const bool waited = host->peering.discovery->waits;
+    const bool was_barred = host->peering.discovery->barred;
     event.now.ns = cluster_local(cluster, node);
     discovery_step(host->peering.discovery, &event, actions);
     for (unsigned i = 0; i < actions->send_count; i++) {
@@ -216,9 +218,11 @@ void cluster_discover(struct cluster *cluster, uint8_t node, struct discovery_ev
         news.discovery = &actions->notices[i];
         cluster_tell(cluster, news);
     }
-    if (actions->has_event) {
+    if (host->peering.discovery->waits != waited || host->peering.discovery->barred != was_barred) {
         news.discovery = NULL;
         cluster_tell(cluster, news);
+    }
+    if (actions->has_event) {
         cluster_step(cluster, node, actions->event);
     } else {
         cluster_schedule_wake(cluster, node);

@@ -232,12 +232,12 @@ MUTANTS = {
     "a claimant is waited for by one's own interval": {"core/holding/claim.c": [(
         "members_interval(member) > interval_ns)", "false)")]},
     "a new node does not wait for members": {"core/discovery/discovery.c": [(
-        "{.waits = waits, ", "{.waits = false, ")]},
+        "event->discovery.waits = waits;", "event->discovery.waits = false;")]},
     "holders do not broadcast": {"core/discovery/discovery.c": [(
         "if (is_wide || mono_before(discovery->now, discovery->searches_until) ||\n"
         "            own_held_vips(discovery->core) != 0)",
         "if (is_wide || mono_before(discovery->now, discovery->searches_until) || false)")]},
-    "members never time out": {"core/discovery/roster.c": [(
+    "members never time out": {"core/discovery/absence.c": [(
         ">= discovery->forget_after_ns", "== UINT64_MAX")]},
     "a refused port does not count": {"core/election/election.c": [(
         "(uint64_t)SHORTFALL_REFUSING - shortfall", "0")]},

@@ -30,7 +30,7 @@ UNITS = QUORUM_UNITS | {
     },
     "core_admission_namesake": {
         "a refused node may hold VIPs": {"core/discovery/discovery.c": [(
-            ".barred = barred}", ".barred = false}")]},
+            "event->discovery.barred = barred;", "event->discovery.barred = false;")]},
     },
     "core_dissent": {
         "a copy is ready beside the cluster's nodes": {"core/election/dissent.c": [(

@@ -115,6 +115,7 @@ struct link_report {
     uint32_t verifies[VIPS_MAX]; /* per VIP, id of the holder that replies to its probes */
     uint32_t misses[VIPS_MAX];   /* per VIP, id of the holder that does not reply to it */
     uint32_t checks[VIPS_MAX];   /* per VIP, its record_link.checks; 0: not reported */
+    struct mono shown;           /* its last link frame while it was not live [SPEC J22] */
 };
 
 /* A record reports on one VIP's link, so the VIPs take turns. */

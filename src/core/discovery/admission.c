@@ -323,10 +323,20 @@ struct discovery_send *admission_send(struct discovery *discovery, const struct 
     return send;
 }
 
+static void note_duplicate(struct discovery *discovery, const struct beacon *beacon)
+{
+    const int at = roster_find(discovery, beacon->sender.id);
+    if (at >= 0 && (beacon->flags & BEACON_YIELDS) != 0) {
+        discovery->peers[at].duplicate_heard = discovery->now;
+        discovery->peers[at].tests_left = 0;
+    }
+}
+
 void admission_handle_beacon(struct discovery *discovery, const struct beacon *beacon)
 {
     if (beacon->incarnation == discovery->core->config.incarnation || !is_new(discovery, beacon))
         return;
+    note_duplicate(discovery, beacon);
     if (discovery->yields && (beacon->flags & BEACON_YIELDS) != 0) {
         if (beacon->incarnation > discovery->core->config.incarnation)
             discovery->superior_heard = discovery->now;
@@ -357,7 +367,7 @@ void admission_handle_beacon(struct discovery *discovery, const struct beacon *b
  * An "overheard" beacon reached this host, but the host's firewall may have dropped it [SPEC J14].
  * A stateful firewall lets a peer in once this node has sent to it, which happens anyway for nodes
  * listed in the configuration. In an open cluster, an overheard beacon only tells this node where
- * to send; the firewall still decides whether the two nodes can communicate.
+ * to send, and that the sender runs; the firewall still decides whether the two can communicate.
  */
 
 /* The pause between beacons to one host. Without it, two hosts that drop each other's beacons would
@@ -410,4 +420,7 @@ void admission_handle_overheard(struct discovery *discovery, const struct beacon
     *slot = (struct discovery_overheard){place, beacon->incarnation, beacon->counter,
                                          mono_add(discovery->now, PAUSE_NS)};
     admission_send(discovery, &beacon->sender)->wants_reply = true;
+    const int at = roster_find(discovery, beacon->sender.id);
+    if (at >= 0 && contact_shares_address(&discovery->peers[at].contact, &beacon->sender))
+        roster_note_shown(&discovery->peers[at], discovery->now);
 }

@@ -198,6 +198,7 @@ static void handle_event(struct discovery *discovery, const struct discovery_eve
     switch (event->type) {
     case DISCOVERY_TIMER:
         roster_expire(discovery);
+        absence_step(discovery);
         admission_expire(discovery);
         join_update(discovery);
         break;
@@ -260,9 +261,11 @@ static void update_core(struct discovery *discovery, bool is_configured)
                   (!is_configured || discovery->awaits_seeds || awaits_peer(discovery)) &&
                   mono_elapsed(discovery->now, discovery->waits_until) < WAIT_MORE_NS);
     discovery->awaits_seeds &= waits;
-    discovery->actions->has_event = waits != discovery->waits || barred != discovery->barred;
-    discovery->actions->event =
-        (struct event){.type = EVENT_DISCOVERY, .discovery = {.waits = waits, .barred = barred}};
+    struct event *event = &discovery->actions->event;
+    discovery->actions->has_event =
+        waits != discovery->waits || barred != discovery->barred || event->discovery.tests_links;
+    event->discovery.waits = waits;
+    event->discovery.barred = barred;
     discovery->waits = waits;
     discovery->barred = barred;
 }
@@ -283,6 +286,7 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
 {
     ASSERT(!mono_before(event->now, discovery->now));
     ret->send_count = ret->notice_count = 0;
+    ret->event = (struct event){.type = EVENT_DISCOVERY, .discovery = {0}};
     discovery->actions = ret;
     discovery->now = event->now;
     handle_event(discovery, event);
@@ -329,9 +333,9 @@ void discovery_init(struct discovery *discovery, const struct core *core,
 
 struct mono discovery_deadline(const struct discovery *discovery)
 {
-    struct mono deadline = MONO_NEVER;
+    struct mono deadline = absence_deadline(discovery);
     if (discovery->span_ns < ROUND_LAST_NS)
-        deadline = discovery->round_next;
+        deadline = mono_min(deadline, discovery->round_next);
     if (discovery->wants_next.ns != 0)
         deadline = mono_min(deadline, discovery->wants_next);
     if (discovery->waits) {
@@ -415,5 +419,7 @@ enum forget_answer discovery_may_forget(const struct discovery *discovery, uint3
         return FORGET_ALIVE;
     if (at < 0)
         return FORGET_UNKNOWN;
-    return discovery->peers[at].is_listed ? FORGET_LISTED : FORGET_ALLOWED;
+    if (discovery->peers[at].is_listed)
+        return FORGET_LISTED;
+    return roster_is_contender(discovery, &discovery->peers[at]) ? FORGET_UNHEARD : FORGET_ALLOWED;
 }

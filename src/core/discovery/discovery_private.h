@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Functions shared by discovery.c, roster.c, admission.c and join.c. */
+/* Functions shared by the files of this folder. */
 #pragma once
 
 #include "core/discovery.h"
@@ -28,6 +28,14 @@ bool roster_is_live(const struct discovery *discovery, uint32_t id);
 bool roster_is_running(const struct discovery *discovery, uint32_t id, uint64_t incarnation);
 /* Was the peer admitted too recently for the core to know whether it is alive? */
 bool roster_is_joining(const struct discovery *discovery, const struct discovery_peer *peer);
+/* Notes a sign at `at` that the peer's daemon runs, other than a heartbeat [SPEC J22]. */
+void roster_note_shown(struct discovery_peer *peer, struct mono at);
+/* Has the peer given such a sign lately, and sent no heartbeat since? */
+bool roster_runs_unheard(const struct discovery *discovery, const struct discovery_peer *peer);
+/* Does the peer run unheard, and might it take the VIPs if it were forgotten? */
+bool roster_is_contender(const struct discovery *discovery, const struct discovery_peer *peer);
+/* May the peer be forgotten without an operator's request? */
+bool roster_is_forgettable(const struct discovery *discovery, int peer);
 bool roster_is_alone(const struct discovery *discovery);
 bool roster_is_full(const struct discovery *discovery);
 uint32_t roster_digest(const struct discovery *discovery);
@@ -45,8 +53,13 @@ void roster_merge_tombstone(struct discovery *discovery, const struct tombstone 
 void roster_forget(struct discovery *discovery, int peer, enum discovery_notice_kind why);
 /* Forgets the members whose Docker Swarm key is not among the `count` entries of `keys`. */
 void roster_follow_swarm(struct discovery *discovery, const uint64_t *keys, unsigned count);
-/* Notes which members are alive, and forgets those that have been gone long enough. */
+/* Notes which members are alive, and forgets those that were replaced, and old tombstones. */
 void roster_expire(struct discovery *discovery);
+
+/* Requests the tests that are due, and forgets the members that have been gone for forget_after.
+ * Call after roster_expire(). */
+void absence_step(struct discovery *discovery);
+struct mono absence_deadline(const struct discovery *discovery);
 
 /* Returns the current nonce for this node's beacons. */
 uint64_t admission_nonce(const struct discovery *discovery);

@@ -74,6 +74,10 @@ uint64_t contact_hash(const struct contact *contact)
 
 #define JOINING_NS       (2 * NS_PER_S)
 #define TOMBSTONE_FIRM_S 10U
+/* A sign of life counts until the fourth test of the links is sent, so three may go unanswered. */
+#define SHOWN_TESTS 4U
+/* A duplicate node sends a beacon every 2 s, and some may be lost. */
+#define DUPLICATE_GONE_NS (7 * NS_PER_S)
 
 struct discovery_notice *roster_report(struct discovery *discovery, enum discovery_notice_kind kind,
                                        const struct contact *contact)
@@ -119,6 +123,31 @@ bool roster_is_joining(const struct discovery *discovery, const struct discovery
     if (node != NODE_NONE && core_incarnation_is_dead(core, node, peer->incarnation))
         return false;
     return peer->is_joining && mono_elapsed(discovery->now, peer->seen) < JOINING_NS;
+}
+
+/* A duplicate node replies under the same name, and waits for the name's owner to be forgotten. */
+void roster_note_shown(struct discovery_peer *peer, struct mono at)
+{
+    const bool has_duplicate = peer->duplicate_heard.ns != 0 &&
+                               mono_elapsed(at, peer->duplicate_heard) < DUPLICATE_GONE_NS;
+    if (mono_before(peer->shown, at) && !has_duplicate) {
+        peer->shown = at;
+        peer->tests_left = SHOWN_TESTS;
+    }
+}
+
+bool roster_runs_unheard(const struct discovery *discovery, const struct discovery_peer *peer)
+{
+    const uint8_t node = core_node_index(discovery->core, peer->contact.id);
+    return peer->tests_left > 0 && node != NODE_NONE &&
+           mono_before(discovery->core->members[node].heard, peer->shown);
+}
+
+/* Only a run that has met this node is a danger. Any other probes before it claims [SPEC R66]. */
+bool roster_is_contender(const struct discovery *discovery, const struct discovery_peer *peer)
+{
+    return roster_state(discovery, peer->contact.id) == MEMBER_DEAD &&
+           roster_runs_unheard(discovery, peer);
 }
 
 bool roster_is_alone(const struct discovery *discovery)
@@ -281,9 +310,11 @@ bool roster_merge_contact(struct discovery *discovery, const struct contact *con
     return true;
 }
 
-static bool is_forgettable(const struct discovery *discovery, int peer)
+bool roster_is_forgettable(const struct discovery *discovery, int peer)
 {
-    return !discovery->peers[peer].is_listed && !may_be_alive(discovery, &discovery->peers[peer]);
+    const struct discovery_peer *member = &discovery->peers[peer];
+    return !member->is_listed && !may_be_alive(discovery, member) &&
+           !roster_is_contender(discovery, member);
 }
 
 void roster_forget(struct discovery *discovery, int peer, enum discovery_notice_kind why)
@@ -297,7 +328,7 @@ void roster_merge_tombstone(struct discovery *discovery, const struct tombstone 
 {
     int at = roster_find(discovery, tombstone->id);
     if (tombstone->id == discovery->self.id || tombstone->age_s >= TOMBSTONE_LIFE_S ||
-        (at >= 0 && !is_forgettable(discovery, at)))
+        (at >= 0 && !roster_is_forgettable(discovery, at)))
         return;
     if (at >= 0) {
         roster_report(discovery, NOTICE_FORGOT_TOMBSTONE, &discovery->peers[at].contact);
@@ -310,7 +341,7 @@ void roster_follow_swarm(struct discovery *discovery, const uint64_t *keys, unsi
 {
     for (int i = discovery->peer_count - 1; i >= 0 && count > 0; i--) {
         uint64_t key = discovery->peers[i].contact.swarm_key;
-        bool is_removed = key != 0 && is_forgettable(discovery, i);
+        bool is_removed = key != 0 && roster_is_forgettable(discovery, i);
         for (unsigned k = 0; k < count && is_removed; k++)
             is_removed = keys[k] != key;
         if (is_removed)
@@ -336,11 +367,7 @@ void roster_expire(struct discovery *discovery)
         if (roster_is_live(discovery, peer->contact.id)) {
             peer->seen = discovery->now;
             peer->is_joining = false;
-        } else if (!is_forgettable(discovery, i)) {
-            continue;
-        } else if (mono_elapsed(discovery->now, peer->seen) >= discovery->forget_after_ns) {
-            roster_forget(discovery, i, NOTICE_FORGOT_GONE);
-        } else if (is_replaced(discovery, &peer->contact)) {
+        } else if (roster_is_forgettable(discovery, i) && is_replaced(discovery, &peer->contact)) {
             roster_forget(discovery, i, NOTICE_FORGOT_REPLACED);
         }
     }

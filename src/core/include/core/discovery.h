@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * discovery: determines the members of an open cluster, and tells unlisted nodes that a closed
- * cluster refuses them [SPEC J1..J16]. It is a pure state machine that only reads the core. It
+ * cluster refuses them [SPEC J1..J23]. It is a pure state machine that only reads the core. It
  * proposes a list of members, which the caller applies as a reload.
  */
 #pragma once
@@ -91,8 +91,23 @@ struct discovery_peer {
     bool is_joining; /* admitted at `seen`, and not yet confirmed alive */
     bool has_digest; /* `digest` holds the digest of its newest beacon */
     uint32_t digest;
-    uint64_t incarnation; /* its incarnation when admitted; 0 if learnt indirectly */
-    struct mono seen;     /* when it was last alive */
+    uint64_t incarnation;        /* its incarnation when admitted; 0 if learnt indirectly */
+    struct mono seen;            /* when it was last alive */
+    struct mono shown;           /* its last sign of life other than a heartbeat [SPEC J22] */
+    uint8_t tests_left;          /* tests of the links after which that sign is out of date */
+    struct mono duplicate_heard; /* the last beacon of a host that has given up this name */
+};
+
+/* The test of whether a node that hears no peer receives anything at all [SPEC J23]. */
+struct discovery_self_test {
+    uint8_t probes; /* 0: no test runs */
+    struct mono since;
+    struct mono next;
+};
+
+struct discovery_absence {
+    struct mono test_next; /* when the links are tested for missing members; 0: none is missing */
+    struct discovery_self_test self_test;
 };
 
 struct discovery_tombstone {
@@ -155,6 +170,7 @@ struct discovery {
     uint8_t peer_count;
     struct discovery_peer peers[NODES_MAX - 1];
     struct discovery_tombstone tombstones[TOMBSTONES_MAX];
+    struct discovery_absence absence;
     uint8_t seed_count;
     struct discovery_seed seeds[DISCOVERY_SEEDS_MAX];
     struct discovery_join join;
@@ -242,5 +258,6 @@ enum forget_answer {
     FORGET_UNKNOWN,
     FORGET_LISTED,
     FORGET_ALIVE,
+    FORGET_UNHEARD, /* the node runs, although its heartbeats do not arrive */
 };
 enum forget_answer discovery_may_forget(const struct discovery *discovery, uint32_t id);

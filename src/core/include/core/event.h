@@ -28,7 +28,7 @@ enum event_type {
     EVENT_CHECK,       /* a check of this node has a result */
     EVENT_SWARM,       /* a swarm report from the local Docker engine */
     EVENT_TENANTS,     /* the containers that request pool addresses have changed */
-    EVENT_DISCOVERY,   /* discovery now allows or forbids claims */
+    EVENT_DISCOVERY,   /* discovery now allows or forbids claims, or wants a test */
     EVENT_RETIRE,      /* release VIPs that a reload is about to remove [SPEC R47] */
     EVENT_ASSIGNED,    /* the result of the hook that assigns a held VIP [SPEC E3] */
     EVENT_RECALL,      /* how recently an earlier run of this daemon held a VIP */
@@ -182,8 +182,10 @@ struct event {
             uint32_t inventory;         /* the version to publish [SPEC R136] */
         } tenants;
         struct {
-            bool waits;  /* discovery is waiting for replies: claim nothing */
-            bool barred; /* the cluster refuses this node: hold nothing */
+            bool waits;             /* discovery is waiting for replies: claim nothing */
+            bool barred;            /* the cluster refuses this node: hold nothing */
+            bool tests_links;       /* send an echo request on each link [SPEC J22] */
+            bool probes_neighbours; /* also probe the gateway and other hosts [SPEC J23] */
         } discovery;
         struct {
             uint64_t vips; /* bitmask of VIPs; replaces the previous set */

@@ -362,6 +362,8 @@ const char *peering_forget(void *arg, const char *name)
         [FORGET_LISTED] = "that node is listed in the configuration: remove its address from the "
                           "configuration of every node",
         [FORGET_ALIVE] = "that node is alive and would rejoin: stop vipgossipd there first",
+        [FORGET_UNHEARD] = "that node still runs, and only its heartbeats do not arrive: see "
+                           "'vipgossip status', or stop vipgossipd there and try again later",
     };
     struct engine *engine = arg;
 

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: MIT
+#pragma once
+
+#include "state.h"
+
+/* Sends an echo request on the link of each VIP, and optionally probes the neighbours there. */
+void presence_test_links(struct core *core, bool probes_neighbours);
+/* Notes a link frame from the daemon of `node`, which may be NODE_NONE. */
+void presence_note_frame(struct core *core, uint8_t node);
+/* Handles EVENT_LINK_PROBE. */
+void presence_on_link_probe(struct core *core, const struct event *event);
+/* Has this node received nothing since `since`, although it probed a neighbour or has lost a link?
+ * Without a neighbour to probe, silence proves nothing. */
+bool presence_is_cut_off(const struct core *core, struct mono since);

@@ -17,6 +17,7 @@
 #include "holding/own.h"
 #include "holding/start.h"
 #include "holding/vip.h"
+#include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
 
@@ -99,6 +100,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     core->config.seed = former.seed;
     core->drained_vips &= ~reload->vips;
     members_reload(core, reload);
+    macs_reload(core, reload);
     suspicion_reload(core, reload);
     reach_reload(core, reload);
     tenancy_reload(core, reload);

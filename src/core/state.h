@@ -133,6 +133,7 @@ struct core {
 
     /* Written by: membership */
     struct member members[NODES_MAX];
+    uint64_t former_macs[NODES_MAX]; /* of the members that were forgotten, newest first */
 
     /* Written by: base */
     uint64_t random_count;

@@ -71,8 +71,7 @@ UNITS = QUORUM_UNITS | {
     },
     "core_conflict": {
         "other interfaces of a node are strangers": {"core/conflicts/conflict.c": [(
-            "        remember_mac(report, link->other_mac);",
-            "        remember_mac(report, link->own_mac);")]},
+            "OTHER_MACS, link->other_mac);", "OTHER_MACS, link->own_mac);")]},
     },
     "core_preserve": {
         "a sick node keeps its connections": {"core/holding/preserve.c": [(

@@ -32,17 +32,6 @@
  * because neighbours that learnt the wrong MAC cannot reach the holder meanwhile. */
 #define DEFEND_EVERY_NS NS_PER_S
 
-/* Moves the MAC to the front of the node's list, evicting the oldest. */
-static void remember_mac(struct link_report *report, uint64_t mac)
-{
-    uint8_t place = 0;
-    while (place < OTHER_MACS - 1 && report->others[place] != mac)
-        place++;
-    for (; place > 0; place--)
-        report->others[place] = report->others[place - 1];
-    report->others[0] = mac;
-}
-
 /* Does the MAC belong to a node that is alive or was recently? Otherwise it counts as foreign. */
 static bool is_trusted_mac(const struct core *core, uint8_t node, uint64_t mac)
 {
@@ -319,7 +308,7 @@ void conflict_add_other_mac(struct core *core, const uint8_t mac[static 6])
     uint64_t number = macs_to_number(mac);
     if (number == MAC_NONE || (number & MAC_GROUP) != 0 || is_own_mac(core, number))
         return;
-    remember_mac(&core->links[core->config.self], number);
+    macs_remember(core->links[core->config.self].others, OTHER_MACS, number);
     core->link_turns.other = 0;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         if (own_mac(core, vip) != MAC_NONE) {
@@ -355,7 +344,7 @@ void conflict_on_record(struct core *core, uint8_t node)
     }
     report->knows_occupied = member->hears_me;
     if (link->other_mac != MAC_NONE)
-        remember_mac(report, link->other_mac);
+        macs_remember(report->others, OTHER_MACS, link->other_mac);
     uint8_t vip = vip_by_id(core, link->vip);
     if (link->vip == ID_NONE || vip == core->config.vip_count)
         return;

@@ -173,14 +173,16 @@ void linkprobe_on_packet(struct core *core, struct mono at)
     }
 }
 
-/* Should `node`, whose link probe had priority `rank`, leave the VIP to this node? [SPEC R77] */
+/* Should `node`, whose link probe had priority `rank`, leave the VIP to this node? NODE_NONE is a
+ * forgotten member. This node ignores that member's replies, so the member must yield [SPEC R77,
+ * J24]. */
 static bool outranks(const struct core *core, uint8_t vip, uint8_t node, uint8_t rank)
 {
     uint8_t own = own_rank(core, vip);
     if (own == 0)
         return false;
     /* A holder that this node hears sends link probes only if it cannot hear this node. */
-    if (is_seen_holding(core, vip, node) || has_successor(core, vip, node))
+    if (node == NODE_NONE || is_seen_holding(core, vip, node) || has_successor(core, vip, node))
         return true;
     return own != rank ? own > rank : election_wins_tie(core, vip, core->config.self, node);
 }
@@ -271,13 +273,14 @@ void linkprobe_handle(struct core *core, const struct event *event)
         return;
     }
     linkprobe_on_packet(core, core->now);
-    uint8_t node = macs_owner(core, macs_to_number(event->probe.mac));
-    if (node == NODE_NONE || !linkprobe_is_possible(core, vip))
+    const uint64_t mac = macs_to_number(event->probe.mac);
+    const uint8_t node = macs_owner(core, mac);
+    if ((node == NODE_NONE && !macs_is_former(core, mac)) || !linkprobe_is_possible(core, vip))
         return;
     if (event->probe.result == LINK_REQUEST) {
         sole_on_link_probe(core, vip, node);
         handle_request(core, event, node);
-    } else {
+    } else if (node != NODE_NONE) {
         handle_reply(core, vip, node);
     }
 }

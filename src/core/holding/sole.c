@@ -50,11 +50,11 @@ void sole_step(struct core *core, uint8_t vip)
 }
 
 /* Notes a link probe from a standby that gets no heartbeats; it sends one per interval. Only this
- * node's replies keep that standby from being ready, so it still counts as a successor [SPEC
- * R76]. */
+ * node's replies keep that standby from being ready, so it still counts as a successor. `node` is
+ * NODE_NONE for a forgotten member [SPEC R76]. */
 void sole_on_link_probe(struct core *core, uint8_t vip, uint8_t node)
 {
-    const struct record_vip *entry = members_entry(core, node, vip);
+    const struct record_vip *entry = node != NODE_NONE ? members_entry(core, node, vip) : NULL;
     bool is_unfit = entry != NULL && members_is_live(core, node) &&
                     (entry->state == VIP_FAULT || election_tier(core, vip, node) != TIER_HEALTHY);
     if (!is_unfit) {

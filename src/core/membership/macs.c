@@ -16,6 +16,16 @@ void macs_to_bytes(uint64_t number, uint8_t ret[static 6])
         ret[i] = (uint8_t)(number >> (40 - 8 * i));
 }
 
+void macs_remember(uint64_t *macs, uint8_t count, uint64_t mac)
+{
+    uint8_t place = 0;
+    while (place < count - 1 && macs[place] != mac)
+        place++;
+    for (; place > 0; place--)
+        macs[place] = macs[place - 1];
+    macs[0] = mac;
+}
+
 bool macs_is_reported(const struct core *core, uint8_t node, uint64_t mac)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
@@ -33,6 +43,22 @@ uint8_t macs_owner(const struct core *core, uint64_t mac)
         if (members_is_peer(core, node) && macs_is_reported(core, node, mac))
             return node;
     return NODE_NONE;
+}
+
+bool macs_is_former(const struct core *core, uint64_t mac)
+{
+    for (uint8_t i = 0; mac != MAC_NONE && i < NODES_MAX; i++)
+        if (core->former_macs[i] == mac)
+            return true;
+    return false;
+}
+
+void macs_reload(struct core *core, const struct core_reload *reload)
+{
+    EACH_BIT (node, core->config.is_open ? reload->nodes : 0)
+        for (uint8_t vip = 0; vip < VIPS_MAX; vip++)
+            if (core->links[node].macs[vip] != MAC_NONE)
+                macs_remember(core->former_macs, NODES_MAX, core->links[node].macs[vip]);
 }
 
 uint64_t macs_for_vip(const struct core *core, uint8_t node, uint8_t vip)

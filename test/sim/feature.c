@@ -75,8 +75,9 @@ static void draw_open(struct swarm *swarm, struct cluster_config *config)
     swarm->forget_after_ns = config->forget_after_ns;
     swarm->has_seed = config->has_seed;
     swarm->weight[FAULT_MEMBER] = 1 + (unsigned)draw(swarm, 6);
-    swarm->features.drawn |= FLAG(NEW_ADDRESS) | (config->has_seed ? FLAG(SEED) : FLAG(BROADCAST)) |
-                             (config->forget_after_ns == FORGET_SOON_NS ? FLAG(FORGETTING) : 0);
+    swarm->features.drawn |=
+        FLAG(NEW_ADDRESS) | (config->has_seed ? FLAG(SEED) : FLAG(BROADCAST)) |
+        (config->forget_after_ns == FORGET_SOON_NS ? FLAG(FORGETTING) | FLAG(LASTING_FAULT) : 0);
 }
 
 /* A cluster has only pool addresses, or some after its other VIPs. They belong to no group. */

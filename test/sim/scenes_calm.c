@@ -9,7 +9,9 @@
 
 static void play(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
-    if (swarm->judge.pause_tolerance_ns != 0 && chance(swarm, 50)) {
+    if (cluster_is_open(swarm->cluster) && swarm->forget_after_ns < NS_PER_M && chance(swarm, 50)) {
+        swarm_lasting_fault(swarm, holder);
+    } else if (swarm->judge.pause_tolerance_ns != 0 && chance(swarm, 50)) {
         swarm_pause_scene(swarm, holder, vip);
     } else if (swarm->paths != PATHS_SHARED && chance(swarm, 40)) {
         swarm_port_scene(swarm, holder, vip);

@@ -197,13 +197,14 @@ void swarm_killed_holder(struct swarm *swarm, uint8_t vip);
 /* Returns the holder if the cluster is calm and the VIP is no pool address, or NODE_NONE. */
 uint8_t swarm_calm_holder(struct swarm *swarm, uint8_t vip);
 
-/* After a recovery, repairs every node and plays some of the next four scenes. */
+/* After a recovery, repairs every node and plays some of the following scenes. */
 void swarm_calm_scenes(struct swarm *swarm);
 void swarm_drain_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_port_scene(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_silent_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_pause_scene(struct swarm *swarm, uint8_t holder, uint8_t vip);
+void swarm_lasting_fault(struct swarm *swarm, uint8_t holder);
 /* Blocks or unblocks every port of the node. Its links keep their carrier. */
 void swarm_cut_off(struct swarm *swarm, uint8_t node, bool is_cut_off);
 

@@ -242,3 +242,23 @@ def test_a_node_behind_a_firewall_is_told_by_its_name_and_not_as_a_stranger(make
     cluster.net.heal()
     cluster.settle("n1")
     cluster.wait_until(lambda: told() == [None, None], "nobody names anybody any more")
+
+
+@pytest.mark.two_holders("an address added by hand", unhealed=True)
+@pytest.mark.parametrize("ending", ["deleted", "stopped", "dead"])
+@timing.sensitive()
+def test_a_client_of_a_stray_copy_returns_to_the_holder_when_the_copy_goes(two, ending):
+    client, holder, standby = (two.net.hosts[name] for name in (network.CLIENT, "n1", "n2"))
+    standby.add_address(f"{VIP}/32")
+    two.wait_until(lambda: two["n1"].vip()["taken_on"] == ["n2"], "n1 knows of the copy")
+    time.sleep(5.5)  # the holder's series of announcements is over
+    client.ns.ip(f"neigh replace {VIP} lladdr {standby.mac} dev eth0 nud stale")
+    if ending == "deleted":
+        standby.ns.ip(f"addr del {VIP}/32 dev eth0")
+    elif ending == "stopped":
+        two["n2"].stop_cleanly()
+    else:
+        two.net.isolate("n2")
+        two["n2"].kill()
+    two.wait_until(lambda: frames.cached_mac(client.ns, VIP) == holder.mac,
+                   "the client knows n1 again")

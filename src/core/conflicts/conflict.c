@@ -200,12 +200,19 @@ static bool note_occupied_on_peer(struct core *core, uint8_t node, uint8_t vip)
 {
     struct link_report *report = &core->links[node];
     const struct record_link *link = &core->members[node].record.link;
-    bool was_occupied = (report->occupied & BIT(vip)) != 0;
     bool is_occupied = link->own_mac != MAC_NONE && link->foreign_mac == link->own_mac;
     report->occupied = is_occupied ? report->occupied | BIT(vip) : report->occupied & ~BIT(vip);
-    if (is_occupied && !was_occupied && core->arbiters[vip].state == VIP_HOLDING)
-        vip_announce_again(core, vip);
     return is_occupied;
+}
+
+/* Announces the VIP when a stray copy appears on a peer, and when the copy or that peer goes.
+ * Clients may have learnt the peer's MAC at any time in between [SPEC R83]. */
+static void follow_occupants(struct core *core, uint8_t vip)
+{
+    const uint64_t occupants = core_view_occupied(core, vip);
+    if (occupants != core->conflicts[vip].occupants)
+        vip_announce_again(core, vip);
+    core->conflicts[vip].occupants = occupants;
 }
 
 void conflict_on_frame(struct core *core, const struct event *event)
@@ -434,6 +441,7 @@ void conflict_step(struct core *core)
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct conflict *conflict = &core->conflicts[vip];
         conflict_vet_step(core, vip);
+        follow_occupants(core, vip);
         judge_unknown_mac(core, vip);
         if (conflict->is_disputed)
             defend(core, vip, false);
@@ -446,6 +454,7 @@ void conflict_step(struct core *core)
             conflict->released_mac = conflict->mac;
             conflict->fell_silent = core->now;
             forget_conflict(core, vip);
+            vip_announce_again(core, vip); /* the host may have answered a client last */
         }
     }
 }

@@ -85,6 +85,7 @@ struct conflict {
     struct mono unknown_since;
     uint64_t released_mac;   /* MAC of the host that last released the VIP */
     struct mono fell_silent; /* when probes showed the host gone; 0: never */
+    uint64_t occupants;      /* core_view_occupied() at the last step */
     struct vetting vetting;
     struct conflict_probe probe;
 };

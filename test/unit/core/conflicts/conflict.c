@@ -458,7 +458,7 @@ static void test_a_stranger_that_stops_replying_to_probes_is_gone_in_seconds(voi
     assert_int_equal(run_and_count(core, NODES * NS_PER_S / 4 - 1, ACTION_VERIFY), 0);
     assert_int_equal(run_and_count(core, 2900 * NS_PER_MS, ACTION_VERIFY), 3);
     assert_true(view_of(core).in_conflict);
-    run(core, 200 * NS_PER_MS);
+    assert_int_not_equal(run_and_count(core, 200 * NS_PER_MS, ACTION_ANNOUNCE), 0);
     assert_false(view_of(core).in_conflict);
     struct record record = record_with(1, 20, 101, STRANGER); /* what that node saw before */
     hear(core, 1, &record);

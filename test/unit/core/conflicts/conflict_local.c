@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
-/* How soon other nodes learn that another program on this host has a VIP [SPEC R83]. */
+/* Another program on a node's host has a VIP [SPEC R83]. */
 #include "core_support.h"
+#include "membership/members.h"
 
 /* Returns a bit per VIP that this node reports as taken, in the last step or within 50 ms. */
 static unsigned taken_told(struct core *core)
@@ -48,10 +49,52 @@ static void test_a_node_that_joins_learns_at_once_which_vips_are_taken(void **un
     free(core);
 }
 
+/* Returns a holder whose announcements are over, beside node 1 with a stray copy of the VIP. */
+static struct core *holder_beside_copy(struct record *record)
+{
+    struct core *core = new_core();
+    hold(core);
+    *record = record_of(1, 1, VIP_STANDBY);
+    record->link = (struct record_link){.vip = VIP_ID, .own_mac = 101, .foreign_mac = 101};
+    for (unsigned i = 0; i < 100; i++, record->seq++) {
+        hear(core, 1, record);
+        run(core, T_NS);
+    }
+    assert_int_equal(core_view_occupied(core, 0), BIT(1));
+    return core;
+}
+
+/* Clients that have learnt that host's MAC would otherwise wait for the periodic announcement. */
+static void test_the_holder_announces_when_a_stray_copy_or_its_host_goes(void **unused)
+{
+    (void)unused;
+    struct record record;
+    struct core *core = holder_beside_copy(&record);
+    record.link.foreign_mac = MAC_NONE;
+    hear(core, 1, &record);
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+    free(core);
+
+    core = holder_beside_copy(&record);
+    record.flags |= RECORD_LEAVING;
+    hear(core, 1, &record);
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+    free(core);
+
+    core = holder_beside_copy(&record);
+    while (members_is_live(core, 1)) {
+        assert_int_equal(count(ACTION_ANNOUNCE), 0);
+        tick(core, mono_elapsed(core_deadline(core), core->now));
+    }
+    assert_int_equal(count(ACTION_ANNOUNCE), 1);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_node_that_joins_learns_at_once_which_vips_are_taken),
+        cmocka_unit_test(test_the_holder_announces_when_a_stray_copy_or_its_host_goes),
     };
     return cmocka_run_group_tests_name("core_taken", tests, NULL, NULL);
 }

@@ -58,6 +58,41 @@ def read_event(stream, **wanted):
     raise AssertionError(f"the stream ended without {wanted}")
 
 
+def read_events_until(server, last):
+    """Returns the events of a new stream, up to the one that equals `last`."""
+    with urllib.request.urlopen(server.url + "events", timeout=20) as stream:
+        events = [read_event(stream)]
+        while events[-1] != last:
+            events.append(read_event(stream))
+    return events
+
+
+@timing.sensitive()
+def test_a_long_history_is_not_repeated_when_the_page_is_opened_again(make_cluster, serve):
+    cluster = make_cluster(2, vip={f"v{i}": {"address": [f"10.77.1.{i}"]} for i in range(1, 32)})
+    node = cluster["n1"]
+    cluster.start().settle("n1")
+    server = serve(node)
+
+    def move_and_list():
+        node.drain()
+        cluster.wait_holder("n2")
+        node.undrain()
+        cluster.wait_holder("n1")
+        return [json.loads(line) for line in node.tool("events", "--json").stdout.splitlines()]
+
+    history = move_and_list()
+    while len(history) < 1500:
+        history = move_and_list()
+    assert read_events_until(server, history[-1]) == history
+    cluster["n2"].stop_cleanly()
+    node.stop_cleanly()  # the server subscribes again after a restart
+    cluster.start().settle("n1")
+    history = move_and_list()
+    events = [json.dumps(event) for event in read_events_until(server, history[-1])]
+    assert len(events) == len(set(events)) >= len(history)
+
+
 @timing.sensitive()
 def test_without_a_daemon_it_says_so_and_finds_the_next_one(two, serve):
     node = two["n2"]

@@ -190,12 +190,21 @@ const char *upstream_event(const struct upstream *upstream, uint64_t number)
 }
 
 /* Returns true if the event is already buffered. The daemon replays its stored events to each new
- * subscriber. */
-static bool is_known(const struct upstream *upstream, const char *line)
+ * subscriber, in order, so the search begins after the last match. */
+static bool is_known(struct upstream *upstream, const char *line)
 {
-    for (uint64_t n = upstream_first_event(upstream); n < upstream->event_count; n++)
-        if (strcmp(upstream_event(upstream, n), line) == 0)
+    const uint64_t first = upstream_first_event(upstream);
+    const uint64_t count = upstream->event_count - first;
+    const uint64_t start = upstream->replay_next > first ? upstream->replay_next - first : 0;
+
+    for (uint64_t i = 0; i < count; i++) {
+        const uint64_t number = first + (start + i) % count;
+
+        if (strcmp(upstream_event(upstream, number), line) == 0) {
+            upstream->replay_next = number + 1;
             return true;
+        }
+    }
     return false;
 }
 

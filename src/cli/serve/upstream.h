@@ -6,6 +6,8 @@
  */
 #pragma once
 
+#include "ipc/control.h"
+
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -17,7 +19,8 @@ struct upstream_failure {
     const char *remedy; /* a string literal */
 };
 
-#define UPSTREAM_EVENTS_MAX  1024
+/* The buffer holds all events that the daemon may replay, or the oldest would look new. */
+#define UPSTREAM_EVENTS_MAX  CONTROL_EVENTS_MAX
 #define UPSTREAM_EVENT_BYTES 8192 /* limit per event; real ones are far smaller */
 
 enum upstream_state {
@@ -43,6 +46,7 @@ struct upstream {
     struct upstream_failure events_error;
     char *events[UPSTREAM_EVENTS_MAX]; /* ring buffer of JSON lines */
     uint64_t event_count;              /* total number received */
+    uint64_t replay_next;              /* the event after the one that was last replayed */
 };
 
 void upstream_init(struct upstream *upstream, uv_loop_t *loop, const char *socket);

@@ -9,8 +9,9 @@
 #include "base/text.h"
 #include "conf/conf.h"
 #include "core/action.h"
+#include "ipc/control.h"
 
-#define EVENTS_BYTES_MAX  (512 * 1024) /* a few thousand events */
+#define EVENTS_BYTES_MAX  CONTROL_EVENTS_BYTES_MAX /* a few thousand events */
 #define EVENTS_DETAIL_MAX 96
 
 struct events_entry {

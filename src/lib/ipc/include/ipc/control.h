@@ -52,6 +52,12 @@
 #define CONTROL_KEY_FIRST  "first"
 #define CONTROL_KEY_SECOND "second"
 
+/* The engine stores this many bytes of events. Their keys and time alone exceed the minimum, so it
+ * never replays more than CONTROL_EVENTS_MAX events. */
+#define CONTROL_EVENTS_BYTES_MAX (512 * 1024)
+#define CONTROL_EVENT_BYTES_MIN  96
+#define CONTROL_EVENTS_MAX       (CONTROL_EVENTS_BYTES_MAX / CONTROL_EVENT_BYTES_MIN)
+
 #define CONTROL_REQUEST_MAX    128 /* bytes of a request line, including the newline */
 #define CONTROL_SLOTS_MAX      16  /* concurrent requests, and as many event followers */
 #define CONTROL_SOCKET_DEFAULT "/run/vipgossip/control.sock"

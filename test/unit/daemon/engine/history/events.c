@@ -289,6 +289,23 @@ static void test_the_oldest_events_are_forgotten_first(void **state)
     assert_int_equal(times[1], (10000 - count + 1) % 1000);
 }
 
+/* `vipgossip serve` relies on that to recognize the events that are replayed. */
+static void test_even_the_smallest_events_stay_within_the_promised_number(void **state)
+{
+    static struct events events;
+    unsigned times[16];
+    struct pack pack;
+
+    (void)state;
+    pack_init(&pack);
+    events_pack_fields(&(struct events_fields){.kind = ""}, 0, &pack);
+    while (events.length + pack.length + 2 <= EVENTS_BYTES_MAX) {
+        events_add(&events, &pack);
+    }
+    pack_free(&pack);
+    assert_in_range(list(&events, times), 1, CONTROL_EVENTS_MAX);
+}
+
 static void test_events_of_earlier_runs_stand_before_those_of_this_one(void **state)
 {
     static struct events events;
@@ -429,6 +446,7 @@ int main(void)
         cmocka_unit_test(test_a_change_without_reason_ends_after_the_states),
         cmocka_unit_test(test_an_event_has_every_key_that_is_documented),
         cmocka_unit_test(test_the_oldest_events_are_forgotten_first),
+        cmocka_unit_test(test_even_the_smallest_events_stay_within_the_promised_number),
         cmocka_unit_test(test_events_of_earlier_runs_stand_before_those_of_this_one),
         cmocka_unit_test(test_the_state_process_is_told_each_event_of_this_run_once),
         cmocka_unit_test(test_the_longest_event_can_be_kept),

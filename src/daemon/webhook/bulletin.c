@@ -36,7 +36,7 @@ static const struct wording wordings[ITEM_KIND_COUNT] = {
     [ITEM_ISOLATED] = {"isolated", "hears", "hear",
                        "no other node, and cannot tell whether the VIPs are served"},
     [ITEM_CONNECTED] = {"connected", "hears", "hear", "the other nodes again"},
-    [ITEM_SINGLE] = {"connected", "is", "are", "now the only node of its cluster"},
+    [ITEM_SINGLE] = {"removed", "is", "are", "now the only node of its cluster"},
     [ITEM_FAULT] = {"fault", "cannot be", "cannot be", "held by %n%r"},
     [ITEM_FAULT_OVER] = {"standby", "can be", "can be", "held by %n again"},
     [ITEM_CHECK_FAILED] = {"health", "fails", "fail", "on %n%r"},

@@ -23,7 +23,7 @@ enum item_kind {
     ITEM_NODE_REMOVED,
     ITEM_ISOLATED,
     ITEM_CONNECTED,
-    ITEM_SINGLE, /* no longer isolated, because the other nodes were forgotten */
+    ITEM_SINGLE, /* ends an isolation without any contact: the other nodes were forgotten */
     ITEM_FAULT,
     ITEM_FAULT_OVER,
     ITEM_CHECK_FAILED,

@@ -182,6 +182,23 @@ static void what_the_socket_got_or_a_live_peer_sent_gets_no_call(void **unused)
     assert_int_equal(overhear(beacon_of(HOST_NEW)), 0);
 }
 
+/* A routed VIP has no link on which the member could reply [SPEC J22]. */
+static void an_overheard_member_is_not_forgotten(void **unused)
+{
+    (void)unused;
+    begin(1);
+    for (unsigned i = 0; i < 100; i++) {
+        pass(NS_PER_M);
+        assert_int_equal(overhear(beacon_of(1)), 1);
+    }
+    pass(59 * NS_PER_M);
+    calm_down();
+    assert_int_equal(discovery.peer_count, 1);
+    pass(NS_PER_M);
+    calm_down();
+    assert_int_equal(discovery.peer_count, 0);
+}
+
 static void overheard_floods_and_replays_get_few_calls(void **unused)
 {
     const struct beacon recorded = beacon_of(HOST_SEED);
@@ -394,6 +411,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(an_overheard_beacon_gets_a_call_and_admits_nobody),
         TEST(what_the_socket_got_or_a_live_peer_sent_gets_no_call),
+        TEST(an_overheard_member_is_not_forgotten),
         TEST(overheard_floods_and_replays_get_few_calls),
         TEST(a_vip_that_another_host_answers_for_is_called_on_its_link),
         TEST(a_holder_calls_the_members_that_left_in_turn),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * discovery: determines the members of an open cluster, and tells unlisted nodes that a closed
- * cluster refuses them [SPEC J1..J23]. It is a pure state machine that only reads the core. It
+ * cluster refuses them [SPEC J1..J24]. It is a pure state machine that only reads the core. It
  * proposes a list of members, which the caller applies as a reload.
  */
 #pragma once

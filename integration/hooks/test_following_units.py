@@ -85,6 +85,26 @@ def test_a_reload_stops_the_units_that_it_takes_away(served):
     reload(UNITS[1], "start varnish.service")
 
 
+def stop_a_unit(cluster):
+    """Returns once n1 has reported that."""
+    wait_order(cluster, "n1", START)
+    cluster.systemd["n1"].states.write_text("ActiveState=active\n\nActiveState=inactive\n")
+    cluster.wait_until(lambda: cluster["n1"].vip()["verdict"] == "down", "the VIP is down")
+
+
+@timing.sensitive()
+def test_a_stopped_unit_is_reported_until_a_reload_removes_it(served):
+    stop_a_unit(served)
+    status = served["n1"].status()
+    assert status["status"] == "critical"
+    assert "varnish.service has stopped" in status["problems"][0]
+    assert "'systemctl start varnish.service'" in status["problem_remedies"][0]
+    assert (served.holders(), served.systemd["n1"].orders()) == ({"n1"}, [START])
+    served["n1"].write_config(config.merge(served.config, {"vip": {"web": {"service": None}}}))
+    assert served["n1"].tool("reload").returncode == 0
+    served.wait_until(lambda: served["n1"].vip()["verdict"] == "served", "the VIP is served")
+
+
 def follow(cluster):
     """Starts `vipgossip follow` on n1. Its process, and the file in which the calls stand."""
     log = cluster.directory / "log"

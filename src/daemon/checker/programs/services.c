@@ -63,7 +63,7 @@ void services_report_units(struct service *service, enum unit_condition conditio
     if (service->is_down) {
         (void)snprintf(detail, sizeof(detail), "%.72s %s", unit, phrases[condition]);
         if (!was_down)
-            log_warning("vip %s: %s; the VIP stays on this node", service->vip, detail);
+            log_warning("vip %s: %s", service->vip, detail);
         send_state(service, IPC_SERVICE_FAILED, detail, unit);
     } else if (was_down) {
         report(service, IPC_SERVICE_STARTED, "");
@@ -415,6 +415,8 @@ static void drop_if_outdated(struct services *services, const struct conf *forme
     kill_systemctl(service);
     if (!is_same && may_run && before != NULL)
         stop_old_units(services, former, before);
+    if (service->failed || service->is_down)
+        report(service, IPC_SERVICE_STOPPED, "");
     *service = (struct service){.services = services};
 }
 

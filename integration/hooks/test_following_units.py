@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Systemd units, and programs with the rights of root, that follow a VIP. systemctl is a script
 here, which writes down what it is asked for; only the daemon and what it starts see it."""
+import os
 import signal
 import subprocess
 
@@ -103,6 +104,20 @@ def test_a_stopped_unit_is_reported_until_a_reload_removes_it(served):
     served["n1"].write_config(config.merge(served.config, {"vip": {"web": {"service": None}}}))
     assert served["n1"].tool("reload").returncode == 0
     served.wait_until(lambda: served["n1"].vip()["verdict"] == "served", "the VIP is served")
+
+
+@pytest.mark.crash("checker was killed by signal 9")
+@timing.sensitive()
+def test_a_new_checker_does_not_start_a_unit_that_someone_has_stopped(served):
+    stop_a_unit(served)
+    os.kill(served["n1"].pid_of("checker"), signal.SIGKILL)
+    served.systemd["n1"].states.write_text("ActiveState=active\n\nActiveState=active\n")
+    served.wait_until(lambda: served["n1"].vip()["verdict"] == "served", "the next checker polls")
+    assert served.systemd["n1"].orders() == [START]
+    served["n1"].drain()
+    wait_order(served, "n1", STOP)
+    served["n1"].undrain()
+    wait_order(served, "n1", START)
 
 
 def follow(cluster):

@@ -243,7 +243,7 @@ static void act_as_checker(struct lab *lab)
     const struct input part = input_take(&lab->input, 1 + input_u8(&lab->input) % 12U);
     struct ipc_stops stops = {.type = IPC_CHECKER_STOPS};
 
-    if (part.left == sizeof(stops) - offsetof(struct ipc_stops, serial)) {
+    if (part.left == offsetof(struct ipc_stops, started) - offsetof(struct ipc_stops, serial)) {
         memcpy((char *)&stops + offsetof(struct ipc_stops, serial), part.bytes, part.left);
         (void)ipc_send(lab->checker, &stops);
     } else if (part.left > 0) {

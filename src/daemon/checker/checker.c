@@ -116,10 +116,11 @@ static void exit_when_done(void *arg)
  * them. The keeper replies to the first report with the VIPs that this node holds. */
 static void report_stops(const struct checker *checker)
 {
-    const struct ipc_stops stops = {.type = IPC_CHECKER_STOPS,
-                                    .serial = checker->programs.services.held.serial,
-                                    .pending = services_pending(&checker->programs.services)};
+    struct ipc_stops stops = {.type = IPC_CHECKER_STOPS,
+                              .serial = checker->programs.services.held.serial,
+                              .pending = services_pending(&checker->programs.services)};
 
+    services_list_started(&checker->programs.services, stops.started);
     (void)ipc_send(checker->descriptors.keeper, &stops);
 }
 

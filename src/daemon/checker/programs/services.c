@@ -322,6 +322,22 @@ uint32_t services_pending(const struct services *services)
     return pending;
 }
 
+bool services_has_started(const struct service *service)
+{
+    return service->wanted && service->spawn == NULL && !service->failed;
+}
+
+void services_list_started(const struct services *services, uint32_t ret[static VIPS_MAX])
+{
+    for (unsigned i = 0; i < VIPS_MAX; i++) {
+        const struct service *service = &services->all[i];
+        const int vip = conf_vip_index(&services->setup->conf, service->vip);
+
+        if (vip >= 0 && services_has_started(service))
+            ret[vip] = service->units_hash;
+    }
+}
+
 uint32_t services_held(const struct services *services)
 {
     const struct conf *conf = &services->setup->conf;
@@ -420,6 +436,14 @@ static void drop_if_outdated(struct services *services, const struct conf *forme
     *service = (struct service){.services = services};
 }
 
+/* Takes over the units that the previous checker has started. The engine may have heard that they
+ * are down, so the first poll must be reported even if they are up. */
+static void adopt(struct service *service)
+{
+    service->may_run = true;
+    service->is_down = true;
+}
+
 static void follow_vip(struct services *services, const struct conf_vip *section)
 {
     const struct ipc_setup *setup = services->setup;
@@ -433,7 +457,11 @@ static void follow_vip(struct services *services, const struct conf_vip *section
     (void)snprintf(service->vip, sizeof(service->vip), "%s", section->name);
     service->units_hash = hash_units(&setup->conf, section);
     service->wanted = wanted;
-    start_or_stop(service);
+    if (wanted && !services->has_followed && service->units_hash != 0 &&
+        services->newest.started[section - setup->conf.vips] == service->units_hash)
+        adopt(service);
+    else
+        start_or_stop(service);
 }
 
 /* The keeper switches to a new configuration before the checker does. Until the checker catches up,
@@ -468,4 +496,5 @@ void services_apply(struct services *services, const struct ipc_setup *setup)
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++)
         if (setup->conf.vips[vip].services.count > 0)
             follow_vip(services, &setup->conf.vips[vip]);
+    services->has_followed = services->held.serial != 0;
 }

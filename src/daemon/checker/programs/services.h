@@ -44,6 +44,7 @@ struct services {
     const struct ipc_setup *setup; /* NULL until services_apply() */
     struct ipc_held held;          /* the part of `newest` that applies to `setup` */
     struct ipc_held newest;        /* the keeper's last message */
+    bool has_followed;             /* has acted on a message of the keeper */
     uv_timer_t retry;
     unsigned lingering; /* killed programs that have not exited yet */
     struct service all[VIPS_MAX];
@@ -65,6 +66,11 @@ void services_apply(struct services *services, const struct ipc_setup *setup);
  * unit that is down. */
 void services_report_units(struct service *service, enum unit_condition condition,
                            const char *unit);
+
+/* Returns true if the service's units have been started for a VIP that is still here. */
+bool services_has_started(const struct service *service);
+/* Fills in ipc_stops.started. */
+void services_list_started(const struct services *services, uint32_t ret[static VIPS_MAX]);
 
 /* These return a bit for each VIP that is on this host, and for each whose units are starting. */
 uint32_t services_held(const struct services *services);

@@ -13,8 +13,7 @@
 static const struct conf_words *watched_units(const struct service *service)
 {
     const struct conf *conf = &service->services->setup->conf;
-    const bool has_started = service->wanted && service->spawn == NULL && !service->failed;
-    const int vip = has_started ? conf_vip_index(conf, service->vip) : -1;
+    const int vip = services_has_started(service) ? conf_vip_index(conf, service->vip) : -1;
 
     return vip >= 0 ? &conf->vips[vip].services : NULL;
 }

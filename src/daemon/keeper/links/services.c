@@ -54,6 +54,14 @@ bool services_defer_reply(struct keeper *keeper, const struct ipc_message *reque
     return true;
 }
 
+static void accept_report(struct keeper *keeper, const struct ipc_stops *report)
+{
+    keeper->handover.report = *report;
+    /* A report about an older list may predate the removal of a VIP. */
+    if (report->serial == keeper->handover.serial)
+        memcpy(keeper->services.started, report->started, sizeof(report->started));
+}
+
 void services_read(struct keeper *keeper)
 {
     for (int i = 0; i < READS_MAX && keeper->services.checker_fd >= 0; i++) {
@@ -68,7 +76,7 @@ void services_read(struct keeper *keeper)
         else if (type > 0 && report.serial == 0)
             keeper->services.is_unsent = true; /* a restarted checker needs the list */
         else if (type > 0)
-            keeper->handover.report = report;
+            accept_report(keeper, &report);
     }
 }
 
@@ -186,6 +194,7 @@ static void send_list(struct keeper *keeper)
                             .is_settled = keeper->services.is_settled};
 
     memcpy(held.vips, keeper->services.reported, sizeof(held.vips));
+    memcpy(held.started, keeper->services.started, sizeof(held.started));
     keeper->services.is_unsent = ipc_send(keeper->services.checker_fd, &held) == -EAGAIN;
 }
 
@@ -211,6 +220,7 @@ void services_note_vip(struct keeper *keeper, unsigned vip, bool is_here)
     if (is_here == is_held(keeper, vip))
         return;
     keeper->services.held ^= UINT32_C(1) << vip;
+    keeper->services.started[vip] = 0;
     keeper->handover.vips[vip].until_ns = is_here || wait_ns == 0 ? 0 : clock_now_ns() + wait_ns;
     keeper->handover.vips[vip].is_owed = false;
     services_report(keeper);

@@ -14,6 +14,7 @@ struct services {
     uint64_t settle_ns;              /* end of the grace period after startup */
     bool is_settled;                 /* the grace period is over */
     uint32_t reported[VIPS_MAX];     /* the latest `vips` of struct ipc_held */
+    uint32_t started[VIPS_MAX];      /* see struct ipc_stops */
     bool is_unsent;                  /* the list still has to be sent */
     uint64_t grace_end_ns[VIPS_MAX]; /* end of the grace period for each VIP's services */
 };

@@ -248,6 +248,7 @@ struct ipc_held {
     /* For each slot: the id of a VIP that is here or about to be, IPC_ABSENT(id) for an absent VIP,
      * or 0 to leave its units alone. */
     uint32_t vips[VIPS_MAX];
+    uint32_t started[VIPS_MAX]; /* from ipc_stops, for VIPs that have been here ever since */
 };
 
 /* Checker to keeper: which units may still be running. The keeper never waits for them beyond
@@ -257,4 +258,7 @@ struct ipc_stops {
     uint16_t unused;
     uint32_t serial;  /* serial of the newest ipc_held; a new checker sends 0 to get one */
     uint32_t pending; /* one bit per absent VIP whose units may still be running */
+    /* For each slot: the hash of the units that have been started, or 0. The keeper passes it on to
+     * the next checker, which must not start a unit that someone has stopped meanwhile. */
+    uint32_t started[VIPS_MAX];
 };

@@ -135,6 +135,20 @@ static bool tests_unit(const struct conf *conf, const struct conf_check *check, 
     return false;
 }
 
+static void note_tested_unit(const struct conf_check *check, const char *vip, const char *unit,
+                             const struct notes *notes)
+{
+    char remedy[REMEDY_SIZE + CONF_NAME_MAX] = "remove service, and run the unit on every node";
+    if (!check->role && check->weight <= 0)
+        (void)snprintf(remedy, sizeof(remedy), "give the check holder_only = yes and vip = \"%s\"",
+                       vip);
+    add_note(
+        notes,
+        "check \"%s\" appears to test %s, which the service key stops on every standby, so the "
+        "check fails there too and the VIP cannot move; %s",
+        check->name, unit, remedy);
+}
+
 static void note_services(const struct conf *conf, const struct conf_check *check,
                           const struct notes *notes)
 {
@@ -145,21 +159,27 @@ static void note_services(const struct conf *conf, const struct conf_check *chec
         for (unsigned i = 0; i < units->count; i++) {
             const char *unit = conf_word(conf, units, i);
             if (tests_unit(conf, check, unit)) {
-                add_note(notes,
-                         "check \"%s\" appears to test %s, which the service key stops on every "
-                         "standby, so the check fails there too and the VIP cannot move; add "
-                         "holder_only = yes to the check",
-                         check->name, unit);
+                note_tested_unit(check, conf->vips[vip].name, unit, notes);
                 return;
             }
         }
     }
 }
 
-static bool group_has_service(const struct conf *conf, unsigned vip)
+static bool group_has_unit(const struct conf *conf, unsigned vip, const char *unit)
 {
     EACH_BIT (other, conf_vip_group(conf, vip))
-        if (conf->vips[other].services.count > 0)
+        for (unsigned i = 0; i < conf->vips[other].services.count; i++)
+            if (strcmp(conf_word(conf, &conf->vips[other].services, i), unit) == 0)
+                return true;
+    return false;
+}
+
+/* Returns true if a unit of `vip` is stopped on a node that holds only `other` and its group. */
+static bool has_unit_of_its_own(const struct conf *conf, unsigned vip, unsigned other)
+{
+    for (unsigned i = 0; i < conf->vips[vip].services.count; i++)
+        if (!group_has_unit(conf, other, conf_word(conf, &conf->vips[vip].services, i)))
             return true;
     return false;
 }
@@ -168,16 +188,18 @@ static bool group_has_service(const struct conf *conf, unsigned vip)
 static void note_holder_only(const struct conf *conf, const struct conf_check *check,
                              const struct notes *notes)
 {
-    const char *with_service = NULL;
-    const char *without = NULL;
-    EACH_BIT (vip, conf_check_vips(conf, check))
-        *(group_has_service(conf, vip) ? &with_service : &without) = conf->vips[vip].name;
-    if (with_service != NULL && without != NULL)
-        add_note(
-            notes,
-            "check \"%s\" also runs on the holder of VIP %s, which has no service; if it tests "
-            "the service of VIP %s, add vip = \"%s\" to the check",
-            check->name, without, with_service, with_service);
+    EACH_BIT (vip, conf_check_vips(conf, check)) {
+        EACH_BIT (other, conf_check_vips(conf, check)) {
+            if (!has_unit_of_its_own(conf, vip, other))
+                continue;
+            add_note(notes,
+                     "check \"%s\" runs on the holders of both %s and %s, which have different "
+                     "services; name the VIP that it is for, such as vip = \"%s\"",
+                     check->name, conf->vips[vip].name, conf->vips[other].name,
+                     conf->vips[vip].name);
+            return;
+        }
+    }
 }
 
 static bool has_witness(const struct conf *conf)

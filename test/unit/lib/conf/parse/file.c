@@ -498,6 +498,7 @@ static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **state)
         {"process = mysqlrouter", false},
         {"process = mysqld vip = v", false},
         {"process = mysqld holder_only = yes", false},
+        {"process = mysqld role = yes", true},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         static struct conf conf;
@@ -510,7 +511,9 @@ static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **state)
         read_good(file, &conf);
         conf_notes(&conf, note_append, notes);
         assert_int_equal(strstr(notes, "appears to test mysql.service") != NULL, cases[i].is_noted);
-        assert_int_equal(strstr(notes, "add vip = \"w\"") != NULL, conf.checks[0].holder_only);
+        assert_int_equal(strstr(notes, "such as vip = \"w\"") != NULL, conf.checks[0].holder_only);
+        assert_int_equal(strstr(notes, "holder_only = yes and vip = \"w\"") != NULL,
+                         cases[i].is_noted && !conf.checks[0].role);
     }
 }
 

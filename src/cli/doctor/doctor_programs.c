@@ -257,13 +257,20 @@ static void say_failed(const struct doctor *doctor, const struct snapshot_check 
 void doctor_checks(const struct doctor *doctor, struct doctor_line *line)
 {
     unsigned ok = 0;
+    unsigned waiting = 0;
 
     EACH_CHECK (item, doctor->status)
-        if (item->ok == TRUTH_YES || problems_is_normal_failure(item))
+        if (item->ok == TRUTH_YES && (item->running == TRUTH_NO || item->starting))
+            waiting++;
+        else if (item->ok == TRUTH_YES || problems_is_normal_failure(item))
             ok++;
         else if (item->ok == TRUTH_NO)
             say_failed(doctor, item, line);
-    doctor_say(line, DOCTOR_OK, "%u of %u passing", ok, (unsigned)doctor->status->checks_count);
+    if (waiting > 0)
+        doctor_say(line, DOCTOR_OK, "%u of %u passing, %u not running or starting (holder_only)",
+                   ok, (unsigned)doctor->status->checks_count, waiting);
+    else
+        doctor_say(line, DOCTOR_OK, "%u of %u passing", ok, (unsigned)doctor->status->checks_count);
     EACH_CHECK (item, doctor->status)
         if (item->weight > 0)
             doctor_say(line, DOCTOR_OK,

@@ -130,11 +130,15 @@ static bool seems_prepared(const struct snapshot *facts)
 
 struct advice_text advice_clear_failure(const struct snapshot *facts, const char *node)
 {
+    const struct snapshot_node *named = snapshot_node(facts, node);
+    const bool is_drained = named->drained == TRUTH_YES || named->drained_vips.count > 0;
+
     return advice_format(
-        "repair the checked service on %s, but leave it stopped; then %s. The check "
-        "runs only on the holder, so its failure counts until then, or until the "
-        "daemon restarts or the node holds the VIP and passes the check",
-        node, advice_run(facts, RUN_TOOL("undrain"), node).text);
+        "repair the checked service on %s, but leave it stopped; then%s %s. The check "
+        "runs only on the holder, so its failure lasts until that, a restart of the "
+        "daemon, or a success when the node holds the VIP again",
+        node, is_drained ? ", once the node's drain may end too," : "",
+        advice_run(facts, RUN_TOOL("undrain"), node).text);
 }
 
 struct advice_text advice_migrate(const struct snapshot *facts)

@@ -73,7 +73,8 @@ MISTAKES = [
 WARNINGS = [
     ("pause_tolerance = 5s\n" + VIP("<kernel_lease = 2s>"), r'set (kernel_lease = ".*?")'),
     (CHECK('exec = <{"/bin/true", "||", "/bin/false"}>'), r"for a shell, write (.*)"),
-    (VIP('service = "nginx.service"') + CHECK('<process = "nginx">'), r"or write (exec .*)"),
+    (VIP('service = "nginx.service"') + CHECK('process = "nginx" <>'), r"add (.*) to the check"),
+    (VIP('service = "nginx.service"') + HTTP("holder_only = yes <>"), r"such as (vip .*)"),
 ]
 
 
@@ -105,7 +106,7 @@ class Hints(unittest.TestCase):
                 self.follow(text, pattern)
 
     def test_each_unit_that_is_offered_for_a_duration_loads(self):
-        places = {"TOP": str, "VIP": VIP, "CHECK": HTTP}
+        places = {"TOP": str, "VIP": VIP, "CHECK": lambda line: HTTP(f"holder_only = yes {line}")}
         keys = re.findall(r'\{"(\w+)", (\w+)\(\w+_n?s\)', KEYWORDS.read_text(encoding="utf-8"))
         self.assertGreaterEqual(len(keys), 13)
         for key, section in keys:

@@ -140,7 +140,7 @@ static void note_tested_unit(const struct conf_check *check, const char *vip, co
 {
     char remedy[REMEDY_SIZE + CONF_NAME_MAX] = "remove service, and run the unit on every node";
     if (!check->role && check->weight <= 0)
-        (void)snprintf(remedy, sizeof(remedy), "give the check holder_only = yes and vip = \"%s\"",
+        (void)snprintf(remedy, sizeof(remedy), "add holder_only = yes  vip = \"%s\" to the check",
                        vip);
     add_note(
         notes,

@@ -512,7 +512,7 @@ static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **state)
         conf_notes(&conf, note_append, notes);
         assert_int_equal(strstr(notes, "appears to test mysql.service") != NULL, cases[i].is_noted);
         assert_int_equal(strstr(notes, "such as vip = \"w\"") != NULL, conf.checks[0].holder_only);
-        assert_int_equal(strstr(notes, "holder_only = yes and vip = \"w\"") != NULL,
+        assert_int_equal(strstr(notes, "holder_only = yes  vip = \"w\"") != NULL,
                          cases[i].is_noted && !conf.checks[0].role);
     }
 }

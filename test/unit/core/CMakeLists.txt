@@ -30,7 +30,7 @@ vg_units(
   verdict.c
   conflicts/leftover.c conflicts/linkprobe.c conflicts/linkprobe_isolation.c
   detection/reach.c
-  discovery/discovery_new_address.c
+  discovery/absence.c discovery/discovery_new_address.c
   election/dissent.c election/election_service.c election/group.c election/group_drain.c
   election/group_part.c election/shared_failure.c election/spread.c election/take.c
   health/tenancy.c

@@ -89,7 +89,7 @@ def version(host):
 
 
 def assert_no_complaint(output):
-    assert not re.search(r"^(W|E|Warning|Error|Err):", output, re.M), output
+    assert not re.search(r"^(W|E|Warning|Error):|^(Err|Ign):\d+ https:", output, re.M), output
 
 
 def test_the_notes_install_it_and_apt_upgrades_one_node_after_the_other(site, github, tmp_path):

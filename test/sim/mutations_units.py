@@ -169,7 +169,7 @@ UNITS = QUORUM_UNITS | {
             "!members_is_peer(core, node) || member->state == MEMBER_LEFT",
             "node == core->config.self || member->state == MEMBER_LEFT")]},
         "a check that is not there fails": {"core/health/health.c": [(
-            "is_empty ? CHECK_OK : CHECK_UNKNOWN", "CHECK_UNKNOWN")]},
+            "is_empty || is_holder_only(", "(is_empty && false) || is_holder_only(")]},
     },
     "core_incarnation": {
         "an echo makes every record fresh": {"core/membership/incarnation.c": [(

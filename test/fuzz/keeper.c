@@ -405,7 +405,7 @@ static void fill(struct lab *lab, struct pollfd *sources, nfds_t count)
             sources[i].revents = lab->kernel.now_ns >= lab->due_ns ? POLLIN : 0;
         else if (fd == FAKE_MONITOR_FD)
             sources[i].revents = lab->kernel.news_count > 0 || lab->kernel.news_lost ? POLLIN : 0;
-        else if (fd >= 0 && fd != lab->keeper.timer_fd && fd != lab->keeper.engine.pidfd)
+        else if (fd >= 0 && fd != lab->keeper.waiter.timer_fd && fd != lab->keeper.engine.pidfd)
             sources[i].revents = lab->kernel.frame_length > 0 ? POLLIN : 0;
     }
     lab->sent = false;
@@ -472,7 +472,8 @@ static void open_keeper(struct lab *lab)
     keeper->kernel_has_mark = !input_bool(&lab->input); /* Linux 5.18 and newer have */
     keeper->engine.fd = ends[0];
     keeper->engine.pidfd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    keeper->timer_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    keeper->waiter.epoll_fd = -1;
+    keeper->waiter.timer_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     keeper->deadline.fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     lab->due_ns = 0;
     lab->engine = ends[1];
@@ -493,7 +494,7 @@ static void close_keeper(struct lab *lab)
     will_close(&lab->keeper.will);
     (void)close(lab->keeper.engine.fd);
     (void)close(lab->keeper.engine.pidfd);
-    (void)close(lab->keeper.timer_fd);
+    (void)close(lab->keeper.waiter.timer_fd);
     (void)close(lab->keeper.deadline.fd);
     (void)close(lab->keeper.packet_fd);
     listen_close(&lab->keeper);

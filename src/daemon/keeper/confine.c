@@ -31,6 +31,9 @@ static const struct sandbox_call calls[] = {
     {SCMP_SYS(getsockopt), {{0}}},
     {SCMP_SYS(getsockname), {{0}}},
     {SCMP_SYS(sendmmsg), {{0}}},
+    {SCMP_SYS(epoll_ctl), {{0}}},
+    {SCMP_SYS(epoll_wait), {{0}}},
+    {SCMP_SYS(epoll_pwait), {{0}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_INT_MASK, SIOCGIFNAME}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_INT_MASK, SIOCGIFINDEX}}},
     {SCMP_SYS(pidfd_send_signal), {{0}}}, /* the keeper's only pidfd is the engine's */

@@ -171,10 +171,10 @@ static void run_iteration(struct keeper *keeper)
     parent_link_report(keeper);
     stay_resident(keeper);
     watch_all(keeper, &loop);
-    const int error = loop_wait_exactly(&loop, keeper->timer_fd);
+    const int error = loop_wait_exactly(&loop, &keeper->waiter);
     if (error < 0) {
         if (error != -EINTR) {
-            log_error("the keeper's poll() failed: %s", strerror(-error));
+            log_error("the keeper cannot wait for events: %s", strerror(-error));
             engine_link_fail(&keeper->engine);
         }
         return;

@@ -93,7 +93,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/timerfd.h>
 #include <sys/utsname.h>
 
 /* A witness changes no address, so it needs no privileges. */
@@ -133,8 +132,10 @@ static void assign_interface(struct keeper *keeper, unsigned vip, const char *na
 
 static int open_kernel(struct keeper *keeper)
 {
-    keeper->timer_fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
-    int result = keeper->timer_fd < 0 ? -errno : netlink_open(&keeper->netlink, NETLINK_ROUTE);
+    int result = loop_waiter_open(&keeper->waiter);
+
+    if (result == 0)
+        result = netlink_open(&keeper->netlink, NETLINK_ROUTE);
     if (result == 0)
         result = monitor_open(&keeper->updates.monitor);
     updates_open_sysctl(&keeper->copies);

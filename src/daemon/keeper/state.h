@@ -30,6 +30,7 @@
 #include "watch/pinger.h"
 #include "watch/vrrp_watch.h"
 
+#include "ipc/loop.h"
 #include "sandbox/resident.h"
 
 struct keeper {
@@ -41,7 +42,7 @@ struct keeper {
     /* Written by: keeper */
     int packet_fd; /* for sending frames; -1 on a witness */
     bool kernel_has_mark;
-    int timer_fd;
+    struct loop_waiter waiter;
     bool stopping;
     uint64_t stop_end_ns; /* shutdown deadline; CLOCK_NEVER_NS: not stopping */
     struct overhear overhear;

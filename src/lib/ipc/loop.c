@@ -6,6 +6,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <sys/epoll.h>
 #include <sys/timerfd.h>
 
 void loop_begin(struct loop *loop, uint64_t now_ns)
@@ -58,7 +59,59 @@ int loop_wait(struct loop *loop)
     return wait_ms(loop, (int)((loop->wake_ns - loop->now_ns + NS_PER_MS - 1) / NS_PER_MS));
 }
 
-int loop_wait_exactly(struct loop *loop, int timer_fd)
+int loop_waiter_open(struct loop_waiter *waiter)
+{
+    *waiter = (struct loop_waiter){.epoll_fd = epoll_create1(EPOLL_CLOEXEC)};
+    if (waiter->epoll_fd < 0)
+        return -errno;
+    waiter->timer_fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
+    return waiter->timer_fd < 0 ? -errno : 0;
+}
+
+static bool is_watched(const struct loop *loop, int fd)
+{
+    for (unsigned i = 0; i < loop->count; i++)
+        if (loop->sources[i].fd == fd)
+            return true;
+    return false;
+}
+
+/* Makes the epoll set equal to the loop's sources, and returns false if that fails. It updates
+ * every entry, because a known number may belong to a new socket by now. */
+static bool update_set(struct loop_waiter *waiter, const struct loop *loop)
+{
+    bool ret = true;
+
+    for (unsigned i = 0; i < waiter->count; i++)
+        if (!is_watched(loop, waiter->fds[i]))
+            (void)epoll_ctl(waiter->epoll_fd, EPOLL_CTL_DEL, waiter->fds[i], NULL);
+    waiter->count = loop->count;
+    for (unsigned i = 0; i < loop->count; i++) {
+        /* Linux gives the events of poll and epoll the same values. */
+        struct epoll_event event = {.events = (uint32_t)loop->sources[i].events};
+        const int fd = loop->sources[i].fd;
+
+        waiter->fds[i] = fd;
+        if (epoll_ctl(waiter->epoll_fd, EPOLL_CTL_MOD, fd, &event) < 0 &&
+            epoll_ctl(waiter->epoll_fd, EPOLL_CTL_ADD, fd, &event) < 0)
+            ret = false;
+    }
+    return ret;
+}
+
+/* To sleep on more than nine descriptors, poll() allocates a page each time. On a host that is
+ * short of memory, it then waits for the disk for seconds. So epoll sleeps, and poll() only looks.
+ */
+static int wait_for_sources(struct loop *loop, struct loop_waiter *waiter)
+{
+    struct epoll_event event;
+
+    if (waiter->epoll_fd < 0 || !update_set(waiter, loop))
+        return wait_ms(loop, -1);
+    return epoll_wait(waiter->epoll_fd, &event, 1, -1) < 0 ? -errno : wait_ms(loop, 0);
+}
+
+int loop_wait_exactly(struct loop *loop, struct loop_waiter *waiter)
 {
     struct itimerspec at = {0};
 
@@ -68,9 +121,10 @@ int loop_wait_exactly(struct loop *loop, int timer_fd)
         at.it_value.tv_sec = (time_t)(loop->wake_ns / NS_PER_S);
         at.it_value.tv_nsec = (long)(loop->wake_ns % NS_PER_S);
     }
-    (void)timerfd_settime(timer_fd, TFD_TIMER_ABSTIME, &at, NULL); /* also clears an old expiry */
-    loop_watch(loop, timer_fd, POLLIN);
-    return wait_ms(loop, -1);
+    /* This also clears an old expiry. */
+    (void)timerfd_settime(waiter->timer_fd, TFD_TIMER_ABSTIME, &at, NULL);
+    loop_watch(loop, waiter->timer_fd, POLLIN);
+    return wait_for_sources(loop, waiter);
 }
 
 int loop_events(const struct loop *loop, int fd)

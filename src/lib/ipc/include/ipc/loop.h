@@ -20,6 +20,14 @@ struct loop {
     struct pollfd sources[LOOP_SOURCES_MAX];
 };
 
+/* What loop_wait_exactly() keeps between iterations. */
+struct loop_waiter {
+    int timer_fd; /* a CLOCK_BOOTTIME timerfd */
+    int epoll_fd; /* -1: wait in poll() */
+    unsigned count;
+    int fds[LOOP_SOURCES_MAX]; /* those that may be in the epoll set */
+};
+
 void loop_begin(struct loop *loop, uint64_t now_ns);
 
 /* Watches `fd` for the poll(2) `events`. A negative `fd` is ignored. */
@@ -37,8 +45,12 @@ void loop_reset_watchdog(struct loop *loop, int alive_fd);
 /* Waits, rounding the deadline up to a millisecond. Returns 0 or -errno. */
 int loop_wait(struct loop *loop);
 
-/* Waits until the exact deadline, using a CLOCK_BOOTTIME timerfd. Returns 0 or -errno. */
-int loop_wait_exactly(struct loop *loop, int timer_fd);
+/* Returns 0 or -errno, without cleanup: the process exits. */
+int loop_waiter_open(struct loop_waiter *waiter);
+
+/* Waits until the exact deadline, and needs no new page from the kernel for that. A descriptor that
+ * another process shares must not be closed while it is watched. Returns 0 or -errno. */
+int loop_wait_exactly(struct loop *loop, struct loop_waiter *waiter);
 
 /* Returns the events that the wait reported for `fd`, or 0. */
 int loop_events(const struct loop *loop, int fd);

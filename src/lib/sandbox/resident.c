@@ -43,13 +43,14 @@ static bool stack_has_room(void)
     return getrlimit(RLIMIT_STACK, &limit) == 0 && limit.rlim_cur >= 2 * STACK_BYTES;
 }
 
-/* Extends the stack's mapping, so that the lock covers later calls. The pages are given back. */
+/* Extends the stack's mapping, so that the lock covers later calls. The upper half gets its pages
+ * now, because during a failover the kernel might first have to free some. */
 __attribute__((noinline)) static void extend_stack(void)
 {
     char reserve[STACK_BYTES];
 
-    explicit_bzero(reserve, 1);
-    (void)madvise(page_of(reserve + page_size()), sizeof(reserve) - page_size(), MADV_DONTNEED);
+    explicit_bzero(reserve, sizeof(reserve));
+    (void)madvise(page_of(reserve + page_size()), sizeof(reserve) / 2, MADV_DONTNEED);
 }
 
 /* Unlocks the lowest page of the stack, whose state new pages inherit. madvise() finds that page,

@@ -17,8 +17,13 @@
 #define BIT_NICE  (UINT64_C(1) << CAP_SYS_NICE)
 
 /* An upper bound on the memory that the engine locks for its keys, mainly one per peer. */
-#define LOCKED_BYTES (128UL * 1024UL)
-#define RTPRIO_MIN   3 /* the highest priority that the daemon uses */
+#define KEYS_BYTES (128UL * 1024UL)
+/* Limits on locked memory: Linux's default since 5.16, and that of vipgossipd.service. */
+#define MEMLOCK_USUAL_BYTES (8UL * 1024UL * 1024UL)
+#define MEMLOCK_AMPLE_BYTES (32UL * 1024UL * 1024UL)
+#define MEMLOCK_IN_UNIT     "LimitMEMLOCK=32M"
+
+#define RTPRIO_MIN 3 /* the highest priority that the daemon uses */
 
 /* Reads a capability set of this process ("CapEff", "CapBnd"); returns 0 on failure. */
 static uint64_t read_capabilities(const struct doctor *doctor, const char *set)
@@ -108,19 +113,24 @@ static unsigned long needed_files(const struct conf *conf)
     return count;
 }
 
-/* Checks the engine's limit on open files, from its line "Max open files 1024 524288 files". */
-static void check_file_limit(const struct doctor *doctor, struct doctor_line *line)
+/* Reads a soft limit of the engine, from a line such as "Max open files 1024 524288 files". Returns
+ * 0 if it is unknown or unlimited. */
+static unsigned long read_engine_limit(const struct doctor *doctor, const char *key)
 {
-    static const char key[] = "Max open files";
-    const unsigned long needed = needed_files(&doctor->conf);
     const long pid = doctor_find_process(doctor, "vipgossip-engin"); /* comm is cut to 15 bytes */
     char text[DOCTOR_FILE_MAX];
 
     if (pid == 0 || !doctor_read(doctor, text, sizeof(text), "/proc/%ld/limits", pid))
-        return;
+        return 0;
     const char *found = strstr(text, key);
-    const unsigned long limit =
-        found != NULL ? (unsigned long)number_leading(found + sizeof(key) - 1, 10) : needed;
+    return found != NULL ? (unsigned long)number_leading(found + strlen(key), 10) : 0;
+}
+
+static void check_file_limit(const struct doctor *doctor, struct doctor_line *line)
+{
+    const unsigned long needed = needed_files(&doctor->conf);
+    const unsigned long limit = read_engine_limit(doctor, "Max open files");
+
     if (limit >= needed || limit == 0)
         return;
     doctor_say(line, DOCTOR_WARN, "vipgossipd may open %lu files, but needs up to %lu", limit,
@@ -128,32 +138,99 @@ static void check_file_limit(const struct doctor *doctor, struct doctor_line *li
     advise_limit(doctor, "LimitNOFILE=1024", "--ulimit nofile=1024", line);
 }
 
-void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
+/* Only the initial user namespace maps all user ids. */
+static bool is_in_user_namespace(const struct doctor *doctor)
 {
-    const uint64_t own = read_capabilities(doctor, "CapEff:");
+    char map[DOCTOR_FILE_MAX];
+
+    return doctor_read(doctor, map, sizeof(map), "/proc/self/uid_map") &&
+           strstr(map, " 4294967295") == NULL;
+}
+
+/* A container that asks for more than its Docker may grant does not start. So the advice is the
+ * usual limit unless that has proved too low, and in a user namespace it concerns the host. */
+static void advise_memory_limit(const struct doctor *doctor, struct doctor_line *line)
+{
+    const unsigned long bytes = read_engine_limit(doctor, "Max locked memory") < MEMLOCK_USUAL_BYTES
+                                    ? MEMLOCK_USUAL_BYTES
+                                    : MEMLOCK_AMPLE_BYTES;
+    char unit[DOCTOR_FILE_MAX];
+
+    if (is_in_user_namespace(doctor))
+        doctor_remedy(line,
+                      "Raise the limit on the host of this unprivileged container, and "
+                      "restart the container (Proxmox: 'lxc.prlimit.memlock: %lu' in "
+                      "/etc/pve/lxc/ID.conf; a service: " MEMLOCK_IN_UNIT ")",
+                      MEMLOCK_AMPLE_BYTES);
+    else if (doctor->status->container)
+        doctor_remedy(line,
+                      "Recreate the container with '--ulimit memlock=%lu'; in a Compose or "
+                      "stack file, give the service 'ulimits: {memlock: %lu}'",
+                      bytes, bytes);
+    else if (doctor_read_unit(doctor, unit, sizeof(unit)))
+        doctor_remedy(line, "Set " MEMLOCK_IN_UNIT " with 'systemctl edit vipgossipd', then %s",
+                      doctor_advise_restart(doctor).text);
+    else
+        doctor_remedy(
+            line, "Start vipgossipd after 'ulimit -l %lu', or from a unit with " MEMLOCK_IN_UNIT,
+            bytes / 1024);
+}
+
+/* Reports what the daemon has found. Its limit may differ from that of this process. */
+static void check_daemon_memory(const struct doctor *doctor, struct doctor_line *line)
+{
+    if (doctor->status->memory_locked == TRUTH_YES) {
+        doctor_say(line, DOCTOR_OK, "vipgossipd and its keys are locked in memory");
+    } else if (doctor->status->memory_locked == TRUTH_NO) {
+        doctor_say(line, DOCTOR_WARN,
+                   "vipgossipd cannot lock its memory, so a VIP may move when this host runs "
+                   "short of memory");
+        advise_memory_limit(doctor, line);
+    }
+}
+
+static void check_own_memory_limit(const struct doctor *doctor, struct doctor_line *line)
+{
     struct rlimit locked;
+
+    if (getrlimit(RLIMIT_MEMLOCK, &locked) < 0)
+        return;
+    if ((read_capabilities(doctor, "CapEff:") & BIT_LOCK) != 0 || locked.rlim_cur >= KEYS_BYTES) {
+        doctor_say(line, DOCTOR_OK, "keys can be locked in memory");
+        return;
+    }
+    doctor_say(line, DOCTOR_WARN,
+               "only %lu KiB of memory can be locked, so keys could be swapped out",
+               (unsigned long)locked.rlim_cur / 1024);
+    advise_memory_limit(doctor, line);
+}
+
+static void check_realtime(const struct doctor *doctor, struct doctor_line *line)
+{
     struct rlimit rt;
 
+    if (!doctor->conf.realtime || getrlimit(RLIMIT_RTPRIO, &rt) < 0)
+        return;
+    if ((read_capabilities(doctor, "CapEff:") & BIT_NICE) != 0 || rt.rlim_cur >= RTPRIO_MIN) {
+        doctor_say(line, DOCTOR_OK, "real-time priority is permitted");
+        return;
+    }
+    doctor_say(line, DOCTOR_WARN, "realtime is on, but real-time priority is not permitted");
+    advise_limit(doctor, "LimitRTPRIO=10, RestrictRealtime=no and SystemCallFilter=@resources",
+                 "--cap-add SYS_NICE", line);
+}
+
+void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
+{
     check_file_limit(doctor, line);
+    check_daemon_memory(doctor, line);
     if (doctor->lacks_root && !doctor->status->container) {
         doctor_say(line, DOCTOR_SKIP, "this user's limits are not those of vipgossipd");
         return;
     }
-    if (getrlimit(RLIMIT_MEMLOCK, &locked) < 0 || getrlimit(RLIMIT_RTPRIO, &rt) < 0)
-        return;
-    if ((own & BIT_LOCK) == 0 && locked.rlim_cur < LOCKED_BYTES) {
-        doctor_say(line, DOCTOR_WARN,
-                   "only %lu KiB of memory can be locked, so keys could be swapped out",
-                   (unsigned long)locked.rlim_cur / 1024);
-        advise_limit(doctor, "LimitMEMLOCK=1M", "--ulimit memlock=1048576", line);
-    }
-    if (doctor->conf.realtime && (own & BIT_NICE) == 0 && rt.rlim_cur < RTPRIO_MIN) {
-        doctor_say(line, DOCTOR_WARN, "realtime is on, but real-time priority is not permitted");
-        advise_limit(doctor, "LimitRTPRIO=10, RestrictRealtime=no and SystemCallFilter=@resources",
-                     "--cap-add SYS_NICE", line);
-    }
-    doctor_say(line, DOCTOR_OK, "keys can be locked in memory%s",
-               doctor->conf.realtime ? ", and real-time priority is permitted" : "");
+    if (doctor->status->memory_locked == TRUTH_UNKNOWN)
+        check_own_memory_limit(doctor, line);
+    check_realtime(doctor, line);
 }
 
 static bool has_landlock(void)

@@ -219,7 +219,8 @@ static void print_stalls(const struct snapshot *facts, FILE *out)
                       "Note: the host of %s stalled %" PRId64
                       " times recently, for more than half an interval each.\n",
                       snapshot_text_or(facts->node, "this node"), stalls);
-        print_remedy(out, "check its load ('uptime'), and %s", advice_for_stalls(facts).text);
+        print_remedy(out, "%scheck its load ('uptime'), and %s",
+                     pauses_advise_locking(facts, facts->node).text, advice_for_stalls(facts).text);
     }
 }
 
@@ -250,9 +251,9 @@ static void print_brief_silence(const struct snapshot *facts, const struct snaps
     if (pauses_is_remedied(facts, vip))
         return;
     print_remedy(out,
-                 "if this repeats, check its network and load ('vmstat 1' on %s; column st "
+                 "%sif this repeats, check its network and load ('vmstat 1' on %s; column st "
                  "is steal time), and %s",
-                 node, pauses_advise(facts, vip).text);
+                 pauses_advise_locking(facts, node).text, node, pauses_advise(facts, vip).text);
 }
 
 static void print_past_conflict(const struct snapshot_vip *vip, FILE *out)

@@ -147,3 +147,12 @@ struct advice_text pauses_advise(const struct snapshot *facts, const struct snap
         return advise_leases(facts, vip);
     return has_quorum(facts) ? advice_for_stalls(facts) : advise_tolerance(facts, silence_ms);
 }
+
+struct advice_text pauses_advise_locking(const struct snapshot *facts, const char *node)
+{
+    if (facts->memory_locked != TRUTH_NO || !snapshot_equals(facts->node, node))
+        return (struct advice_text){""};
+    return advice_format("vipgossipd could not lock its memory, so a host that is short of memory "
+                         "stalls it: %s for the setting. Then, ",
+                         advice_run(facts, RUN_DOCTOR, node).text);
+}

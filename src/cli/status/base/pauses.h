@@ -17,3 +17,7 @@ bool pauses_is_remedied(const struct snapshot *facts, const struct snapshot_vip 
 /* Returns the settings with which the VIP would have stayed on its last silent holder, and their
  * price. Falls back to advice_for_stalls() if no such settings are known. */
 struct advice_text pauses_advise(const struct snapshot *facts, const struct snapshot_vip *vip);
+
+/* Returns the beginning of a remedy for a stall of `node`. It is empty unless that is this node,
+ * and its daemon could not lock its memory. */
+struct advice_text pauses_advise_locking(const struct snapshot *facts, const char *node);

@@ -240,6 +240,16 @@ def test_image_makes_a_key_and_has_no_default_one(empty):
     assert "VIPGOSSIP_KEY_FILE" in done.stderr
 
 
+def test_a_container_locks_its_memory_or_doctor_says_how_to_allow_that(empty):
+    empty.run("n1")
+    empty.run("n2", "--ulimit", "memlock=65536")
+    for name, is_locked in ("n1", True), ("n2", False):
+        empty.wait_status(name, 1)  # n3 does not run
+        status = json.loads(empty.tool(name, "status", "--json").stdout)
+        assert status["memory_locked"] == is_locked
+        assert ("--ulimit memlock=8388608" in empty.tool(name, "doctor").stdout) != is_locked
+
+
 def test_a_dead_node_makes_nobody_unhealthy(three):
     three.docker("n3", "pause", "vipgossip")
     three.wait_status("n1", 1)

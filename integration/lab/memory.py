@@ -1,9 +1,15 @@
 # SPDX-License-Identifier: MIT
 """What a process has in its memory, as root sees it."""
 import contextlib
+import ctypes
+import errno
+import os
 import re
+from typing import NamedTuple
 
 HEAD = re.compile(r"([0-9a-f]+)-([0-9a-f]+) (\S+) \S+ \S+ \S+ *(.*)")
+MAPPING = re.compile(rf"^{HEAD.pattern}\n(?s:.*?)^Rss: +(\d+)(?s:.*?)^VmFlags:(.*)", re.MULTILINE)
+SYS_PROCESS_MADVISE, MADV_PAGEOUT = 440, 21
 
 
 class Area:
@@ -33,6 +39,43 @@ def areas(pid):
                 except (OSError, ValueError, OverflowError):
                     pass  # [vvar] and its like
     return found
+
+
+class Mapping(NamedTuple):
+    """One mapping of a process, without its bytes."""
+
+    name: str
+    start: int
+    size_kib: int
+    resident_kib: int
+    flags: list[str]
+
+
+def mappings(pid: int) -> list[Mapping]:
+    with open(f"/proc/{pid}/smaps", encoding="ascii", errors="replace") as smaps:
+        return [Mapping(name, int(start, 16), (int(end, 16) - int(start, 16)) // 1024,
+                        int(resident), flags.split())
+                for start, end, _, name, resident, flags in MAPPING.findall(smaps.read())]
+
+
+def page_out(pid: int) -> None:
+    """Makes the kernel reclaim what it can of the process. It refuses locked mappings."""
+    libc, pidfd = ctypes.CDLL(None, use_errno=True), os.pidfd_open(pid)
+    try:
+        for area in mappings(pid):
+            vector = (ctypes.c_size_t * 2)(area.start, area.size_kib * 1024)
+            if (not area.name.startswith("[v")
+                    and libc.syscall(SYS_PROCESS_MADVISE, pidfd, vector, 1, MADV_PAGEOUT, 0) < 0
+                    and ctypes.get_errno() != errno.EINVAL):
+                raise OSError(ctypes.get_errno(), "process_madvise")
+    finally:
+        os.close(pidfd)
+
+
+def major_faults(pid: int) -> int:
+    """How often the process has waited for a page from a disk."""
+    with open(f"/proc/{pid}/stat", encoding="ascii", errors="replace") as file:
+        return int(file.read().rpartition(")")[2].split()[9])
 
 
 def status(pid):

@@ -231,6 +231,7 @@ def test_the_ansible_role_installs_from_the_folder(folder, shell_rpm, way):
 def assert_sandboxed(site):
     engine = site.engine()
     assert "Seccomp:\t2" in site.sh(f"cat {engine}/status")
+    assert site.ask("status")["memory_locked"]
     if isinstance(site.host, guest.Arm64):
         kernel = next(one for one in site.ask("doctor")["checks"] if one["name"] == "kernel")
         assert kernel["result"] == "ok", "it warns without Landlock or seccomp"

@@ -172,6 +172,7 @@ def test_a_real_systemd_runs_the_unit_and_restarts_what_crashed(machine):
         assert (status["NoNewPrivs"], status["Seccomp"]) == ("1", "2")
     assert machine.show("StatusText").startswith("node n1 of cluster lab")
     assert machine.show("WatchdogUSec") == "30s"
+    assert machine.ask("status")["memory_locked"]
     socket = pathlib.Path(f"/proc/{machine.init}/root/run/vipgossip/control.sock")
     assert socket.stat().st_mode & 0o777 == 0o660
     journal = machine.journal()

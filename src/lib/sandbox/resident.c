@@ -116,8 +116,8 @@ void resident_lock(struct resident *resident, const char *process)
         give_up(resident, error);
         return;
     }
-    /* With one heap that never shrinks, its end shows whether there is anything new to lock. */
-    (void)mallopt(M_MMAP_MAX, 0);
+    /* The heap never shrinks, so its end shows whether there is anything new to lock. */
+    (void)mallopt(M_MMAP_THRESHOLD, RESIDENT_BLOCK_MAX);
     (void)mallopt(M_TRIM_THRESHOLD, -1);
 }
 

@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+_Static_assert(sizeof(union ipc_parent_message) < RESIDENT_BLOCK_MAX, "a reload's offer is locked");
+
 static void fill_report(const struct keeper *keeper, struct ipc_keeper_state *ret)
 {
     *ret = (struct ipc_keeper_state){.type = IPC_PARENT_KEEPER_STATE,

@@ -25,6 +25,7 @@
 #define KIB         ((size_t)1024)
 #define MIB         (1024 * KIB)
 #define USUAL_LIMIT (8 * MIB)
+#define BLOCK       ((size_t)RESIDENT_BLOCK_MAX - 8 * KIB)
 #define EXIT_SKIP   77
 
 /* The kernel refuses MADV_COLD for a locked page. */
@@ -83,9 +84,9 @@ static bool locks_later_memory(void)
     struct resident resident;
 
     resident_lock(&resident, "child");
-    char *block = calloc(1, 512 * KIB);
+    char *block = calloc(1, BLOCK);
     resident_follow_heap(&resident);
-    const bool ret = resident.is_locked && block != NULL && is_locked(block + 512 * KIB - 1) &&
+    const bool ret = resident.is_locked && block != NULL && is_locked(block + BLOCK - 1) &&
                      deep_frame_is_locked();
     free(block);
     return ret;
@@ -118,9 +119,12 @@ static bool grows_beyond_the_limit(void)
     if (!resident.is_locked || setrlimit(RLIMIT_MEMLOCK, &(struct rlimit){MIB, MIB}) < 0)
         return false;
     use_much_stack();
-    char *block = calloc(1, 2 * USUAL_LIMIT);
+    char *block = calloc(1, BLOCK);
+    char *large = calloc(1, 2 * USUAL_LIMIT);
     resident_follow_heap(&resident);
-    const bool ret = block != NULL && !is_locked(block + MIB) && !resident.is_locked;
+    const bool ret = block != NULL && large != NULL && !is_locked(block + BLOCK - 1) &&
+                     !is_locked(large) && !resident.is_locked;
+    free(large);
     free(block);
     return ret;
 }

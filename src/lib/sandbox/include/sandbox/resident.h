@@ -10,6 +10,10 @@
 
 #include <stdbool.h>
 
+/* A larger allocation may stay unlocked, and is given back when it is freed. It must be
+ * short-lived, such as a reply with all events. */
+#define RESIDENT_BLOCK_MAX (256 * 1024)
+
 struct resident {
     const char *process;  /* its name in the log, such as "engine" */
     const void *heap_end; /* where the heap ended when it was last locked */

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # Instruments of the integration tests, scripts/demo and scripts/bench. Never installed.
-foreach(TOOL ping echo answer watch stalls flood)
+foreach(TOOL ping echo answer watch stalls flood hog)
   add_executable(vg-${TOOL} ${TOOL}.c)
   target_compile_definitions(vg-${TOOL} PRIVATE _GNU_SOURCE)
 endforeach()

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """Measures vipgossip and keepalived on the same network, at the same interval, in the same run.
-A full run takes about 25 minutes and needs an otherwise idle machine."""
+A full run takes about an hour and needs an otherwise idle machine."""
 import argparse
 import json
 import os
@@ -30,8 +30,8 @@ def arguments():
     parser.add_argument("--only", help="scenarios, separated by commas: " + ", ".join(names))
     parser.add_argument("--nodes", type=int, default=forming.nodes,
                         help="size of the cluster in the forming scenarios [%(default)s]")
-    parser.add_argument("--minutes", type=float, default=60,
-                        help="start no scenario after this time [60]")
+    parser.add_argument("--minutes", type=float, default=120,
+                        help="start no scenario after this time [120]")
     parser.add_argument("--json", type=pathlib.Path, default=paths.BUILD / "bench.json",
                         help="where results are saved after each scenario [build/bench.json]")
     source = parser.add_mutually_exclusive_group()

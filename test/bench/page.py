@@ -5,7 +5,9 @@ import re
 import statistics
 import textwrap
 
+import pressure
 import scenarios
+import small_host
 import subject
 
 COLUMNS = 120
@@ -107,6 +109,23 @@ SECTIONS = [
       (f"Chance of a failover when the link drops for {scenarios.CUT_SECONDS * 1000:.0f} ms",
        "false_takeover", "takeovers_percent", "%"),
       ("Outage that remains once that link is back", "false_takeover", "served_after_ms", "ms")]),
+    ("A host that is short of memory",
+     f"One of two nodes is a virtual machine with Debian's kernel, {small_host.MEMORY_MIB} MiB, no "
+     f"swap and a disk of {small_host.DISK_MB_PER_S} MB/s. Without KVM, its processor is emulated. "
+     "Each product has a machine of its own, its default timers and no check. The backup writes "
+     f"and copies {pressure.BACKUP_MB} MB while a program uses {pressure.USED_MIB} MiB, and "
+     "`vipgossip status` runs every 10 s. The leak grows until the kernel kills the program. In "
+     "the last two rows that machine is the standby, and the client sends pings.",
+     [("Failovers during a backup", "short_of_memory", "failovers_backup", ""),
+      ("Failovers during a leak", "short_of_memory", "failovers_leak", ""),
+      ("The same, while the disk is read", "short_of_memory", "failovers_leak_reading", ""),
+      ("Broken connections in all three", "short_of_memory", "broken_connections", ""),
+      ("Major page faults in all three", "short_of_memory", "major_faults", ""),
+      ("The engine's longest stall", "short_of_memory", "longest_stall_ms", "ms"),
+      ("Outage when the holder's host dies during a backup", "short_of_memory_standby",
+       "outage_backup_ms", "ms"),
+      ("The same, at the peak of a leak while the disk is read", "short_of_memory_standby",
+       "outage_leak_ms", "ms")]),
     ("Idle cost",
      f"Each round measures {scenarios.IDLE_SECONDS} s, and figures are for the whole cluster "
      "unless a node is named. 10 ms/s is 1 % of one CPU. Most of that time goes into waking up, "

@@ -16,6 +16,7 @@ import threading
 import time
 
 import forming
+import pressure
 import subject
 from lab import moves, network, wire
 from lab.profiles import arp_limit, port_security, router
@@ -648,6 +649,16 @@ def busy(subject_class, _phase):
             time.sleep(BUSY_SECONDS)
         meet()
         return {"takeovers": subject.watch.changes(subject.addresses[0]) - before}
+
+
+def short_of_memory(subject_class, _phase):
+    """The holder is a small machine on which a backup runs, and then a program leaks."""
+    return pressure.press_holder(subject_class.label)
+
+
+def short_of_memory_standby(subject_class, phase):
+    """The standby is that machine, and the holder's host dies meanwhile."""
+    return pressure.press_standby(subject_class.label, phase)
 
 
 def loss(subject_class, percent):

@@ -56,6 +56,8 @@ TABLE = [Entry(*row) for row in [
     ("idle_20", PAIR, 1, False),
     ("busy", PAIR, 3, True),
     ("growth", ALONE, 3, True),
+    ("short_of_memory", ALONE, None, True),
+    ("short_of_memory_standby", ALONE, None, True),
     ("forming_at_once", ALONE, 1, False),
     ("forming_one_by_one", ALONE, 1, False),
     ("idle_previous", ALONE, None, False),

@@ -203,8 +203,8 @@ static void visit_lost_route(void *arg, struct nlmsghdr *message)
     }
 }
 
-/* Returns the entry for that interface name. A new name reuses an entry that no other VIP needs. */
-static struct interface *interface_entry(struct keeper *keeper, unsigned vip, const char *name)
+/* Returns the entry for that interface name, or else one that no other VIP needs, or NULL. */
+static struct interface *find_entry(struct keeper *keeper, unsigned vip, const char *name)
 {
     struct interface *place = interfaces_find(keeper, name);
 
@@ -218,23 +218,30 @@ static struct interface *interface_entry(struct keeper *keeper, unsigned vip, co
             (interfaces_of_vip(keeper, vip) == interface ? 1U : 0U))
             place = interface;
     }
-    if (place == NULL)
+    if (place == NULL && keeper->interface_count < VIPS_MAX) {
         place = &keeper->interfaces[keeper->interface_count++];
-    interfaces_init(place, name);
+        interfaces_init(place, name);
+    }
     return place;
 }
 
+/* If the table is full, the VIP stays without a usable interface, which status reports. */
 static void move_vip(struct keeper *keeper, unsigned vip, const char *name)
 {
     const char *former = interfaces_of_vip(keeper, vip)->name;
+    struct interface *place = find_entry(keeper, vip, name);
 
+    if (place == NULL)
+        return;
     if (former[0] == '\0')
         log_notice("vip %s: its network appeared on %s", keeper->conf.vips[vip].name, name);
     else
         log_notice("vip %s: its network moved to %s from %s; the VIP follows",
                    keeper->conf.vips[vip].name, name, former);
     listen_close(keeper); /* the socket filters change */
-    keeper->interface_of[vip] = (uint8_t)(interface_entry(keeper, vip, name) - keeper->interfaces);
+    if (strcmp(place->name, name) != 0)
+        interfaces_init(place, name);
+    keeper->interface_of[vip] = (uint8_t)(place - keeper->interfaces);
     keeper->updates.resync = true;
     update_later(keeper);
 }

@@ -294,7 +294,8 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
     if (node != NULL && (has_moved || is_known) && !problems_hears_no_peer(view->facts)) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
                      is_here ? "stalling" : "falling silent");
-        problems_remedy(view, "%s, then check its load ('uptime')%s, and %s",
+        problems_remedy(view, "%s%s, then check its load ('uptime')%s, and %s",
+                        pauses_advise_locking(view->facts, node).text,
                         advice_run(view->facts, RUN_TOOL("drain"), node).text,
                         is_here ? "" : " and network", pauses_advise(view->facts, vip).text);
     } else {

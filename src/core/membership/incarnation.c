@@ -115,6 +115,9 @@ void incarnation_handle_challenge(struct core *core, const struct challenge *cha
             return;
         bool confirmed = core->members[message->peer].incarnation == message->incarnation;
         send_response(core, challenge, message->peer, confirmed);
+        /* A dead peer that had forgotten this node has ignored all probes so far [SPEC R38]. */
+        if (confirmed && core->members[message->peer].state == MEMBER_DEAD)
+            outbox_probe(core, message->peer, NODE_NONE);
         return;
     }
     uint8_t hop = challenge_hop(core, challenge, message);

@@ -243,6 +243,27 @@ static void test_an_unplugged_standby_keeps_its_peers_and_its_doubts(void **stat
     }
 }
 
+/* B has forgotten A, and yields as soon as it hears A. A must hear that, or it would not announce
+ * the VIP. Which datagrams cross depends on the moment of the repair. */
+static void test_the_clients_return_at_once_to_a_holder_that_was_cut_off(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed < 40; seed += 2) {
+        struct cluster_config config = open_config(2);
+        config.seed = seed;
+        struct cluster *cluster = form_with(&config);
+        unplug(cluster, A, true, true);
+        cluster_run(cluster, 2 * FORGET_NS + seed * 50 * NS_PER_MS);
+        assert_false(cluster_has_member(cluster, B, A));
+        unplug(cluster, A, true, false);
+        cluster_mark(cluster);
+        cluster_run(cluster, FORGET_NS);
+        assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+        assert_in_range(cluster_unserved_ns(cluster, 0), 0, 10 * NS_PER_MS);
+        cluster_free(cluster);
+    }
+}
+
 /* The holder has rightly forgotten the standby, but the standby still waits for its heartbeats. */
 static void test_a_standby_that_was_frozen_does_not_take_the_vip(void **state)
 {
@@ -287,6 +308,7 @@ int main(void)
         cmocka_unit_test(test_a_tombstone_does_not_remove_a_node_that_runs),
         cmocka_unit_test(test_the_last_node_forgets_its_dead_peers_in_time),
         cmocka_unit_test(test_an_unplugged_standby_keeps_its_peers_and_its_doubts),
+        cmocka_unit_test(test_the_clients_return_at_once_to_a_holder_that_was_cut_off),
         cmocka_unit_test(test_a_standby_that_was_frozen_does_not_take_the_vip),
         cmocka_unit_test(test_a_duplicate_gets_the_name_of_a_dead_node),
     };

@@ -8,11 +8,9 @@
 #include "base/random.h"
 #include "conflicts/presence.h"
 #include "discovery/discovery_private.h"
-#include "membership/members.h"
 
-/* The mean time between two tests of the links. Every live node replies to each test, so the time
- * grows with their number, to keep below a switch's limit on ARP packets [SPEC R162]. */
-#define TEST_EVERY_NS    (2 * NS_PER_S)
+/* The mean time between two tests of the links. Every node replies to each test, so the time grows
+ * with their number, to keep below a switch's limit on ARP packets [SPEC R162]. */
 #define TEST_PER_NODE_NS NS_PER_S
 
 /* The keeper reports a neighbour's reply only with the next probe, so a self-test needs two. */
@@ -45,10 +43,7 @@ static void note_link_frames(struct discovery *discovery)
 /* Returns a random time, because all nodes miss a member at the same moment. */
 static uint64_t draw_spacing_ns(const struct discovery *discovery)
 {
-    uint64_t by_size_ns = 0;
-    EACH_BIT (node, members_live(discovery->core))
-        by_size_ns += TEST_PER_NODE_NS;
-    const uint64_t mean_ns = span_max(TEST_EVERY_NS, by_size_ns);
+    const uint64_t mean_ns = (discovery->peer_count + 1U) * TEST_PER_NODE_NS;
     return mean_ns / 2 + random_siphash(discovery->core->random_key, discovery->now.ns) % mean_ns;
 }
 

@@ -355,9 +355,10 @@ struct diagnosis refusal_of_self(const struct snapshot *facts)
                               self);
         advise_renaming(facts, "this host", self, &ret);
         if (facts->open && facts->state_dir != NULL)
-            ret.remedy = advice_format("%s; without a third node, delete %s/" CONF_IDENTITY_FILE
-                                       " here and restart",
-                                       ret.remedy.text, facts->state_dir);
+            ret.remedy =
+                advice_format("%s; if no third node lists that name, delete %s/" CONF_IDENTITY_FILE
+                              " here and restart",
+                              ret.remedy.text, facts->state_dir);
     }
     return ret;
 }

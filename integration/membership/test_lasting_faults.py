@@ -134,6 +134,7 @@ def test_the_last_node_forgets_peers_that_died_together_and_posts_no_reunion(mak
     cluster.wait_until(lambda: any("the only node" in post["text"] for post in room.posts()),
                        "n1 reports that it is the only node", seconds=45)
     assert b'"connected"' not in b"".join(room.bodies)
+    assert [post["peer"] for post in room.posts(event="removed")] == [None]
 
 
 def test_a_standby_that_resumes_after_it_was_forgotten_takes_nothing(forget_soon):

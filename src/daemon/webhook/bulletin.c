@@ -249,6 +249,8 @@ static void describe_item(const struct draft *draft, const struct item *item, st
     }
     if (item->kind == ITEM_FAULT)
         set_state(ret, "fault");
+    if (item->kind == ITEM_SINGLE)
+        ret->peer[0] = '\0'; /* the others were removed, not this node */
     if (item->kind == ITEM_FLAPPING)
         ret->holder[0] = '\0'; /* the next moves get no message */
 }

@@ -22,6 +22,7 @@ vip "v" {{
 }}
 check "uid" {{ exec = {{"/bin/sh", "-c", "exit $(($(id -u) % 100))"}}  user = "nobody" }}
 check "slow" {{ exec = {{"/bin/sh", "-c", "echo $$ >{0}/pid; sleep 60"}}  user = "root" }}
+check "ping" {{ exec = {{"/bin/ping", "-c1", "127.0.0.1"}}  user = "nobody" }}
 check "plain" {{ exec = "/bin/true" }}
 """
 
@@ -68,6 +69,11 @@ def test_only_listed_commands_run_and_only_as_their_user(service):
                   ("nobody", "n 1", *uid), ("root", "n1", "/bin/true"), ("", "n1", "/bin/true"),
                   ("root",)):
         assert service.run(*words) == REFUSED, words
+
+
+@pytest.mark.skipif(not os.path.exists("/bin/ping"), reason="ping is not installed")
+def test_a_check_with_a_user_can_ping(service):
+    assert service.run("nobody", "n1", "/bin/ping", "-c1", "127.0.0.1") == 0
 
 
 def test_notify_any_takes_a_state_and_a_priority_and_nothing_else(service):

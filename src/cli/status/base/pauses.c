@@ -152,7 +152,7 @@ struct advice_text pauses_advise_locking(const struct snapshot *facts, const cha
 {
     if (facts->memory_locked != TRUTH_NO || !snapshot_equals(facts->node, node))
         return (struct advice_text){""};
-    return advice_format("vipgossipd could not lock its memory, so a host that is short of memory "
-                         "stalls it: %s for the setting. Then, ",
+    return advice_format("vipgossipd could not lock its memory, so it stalls when memory is short: "
+                         "%s to see how to raise the limit. Also, ",
                          advice_run(facts, RUN_DOCTOR, node).text);
 }

@@ -116,7 +116,8 @@ SECTIONS = [
      f"and copies {pressure.BACKUP_MB} MB while a program uses {pressure.USED_MIB} MiB, and "
      "`vipgossip status` runs every 10 s. The leak grows until the kernel kills the program. In "
      "the last two rows that machine is the standby, and the client sends pings.",
-     [("Failovers during a backup", "short_of_memory", "failovers_backup", ""),
+     [("Memory of the node, with all its libraries", "short_of_memory", "pss_kb", "MiB"),
+      ("Failovers during a backup", "short_of_memory", "failovers_backup", ""),
       ("Failovers during a leak", "short_of_memory", "failovers_leak", ""),
       ("The same, while the disk is read", "short_of_memory", "failovers_leak_reading", ""),
       ("Broken connections in all three", "short_of_memory", "broken_connections", ""),

@@ -62,7 +62,8 @@ class Pair:
         stack.callback(self.guest.close)
         self.roomy.host.ns.ip(f"route add default via {self.client.v4}")
         echo = subprocess.Popen(self.roomy.host.ns.command(
-            "busybox", "nc", "-ll", "-p", str(small_host.ECHO_PORT), "-e", "cat"))
+            "busybox", "nc", "-ll", "-p", str(small_host.ECHO_PORT), "-e", "cat"),
+            stderr=subprocess.DEVNULL)
         stack.callback(echo.kill)
         self.guest.run(f"{shlex.join(self.command(self.small))} >/run/log 2>&1 &")
         self.start_roomy()
@@ -116,6 +117,12 @@ class Pair:
         rows = [line.split() for line in self.guest.run("cat /proc/[0-9]*/stat").splitlines()]
         return sum(int(row[11]) for row in rows if len(row) > 11 and row[1] in names)
 
+    def pss_kb(self) -> int:
+        """The daemon's memory. No other program on the small host shares its libraries."""
+        text = self.guest.run("for p in /proc/[0-9]*; do grep -qE '^(vipgossip|keepalived)' $p/comm"
+                              " && cat $p/smaps_rollup; done 2>/dev/null")
+        return sum(int(line.split()[1]) for line in text.splitlines() if line.startswith("Pss:"))
+
     def own_figures(self) -> dict[str, float]:
         if not self.is_ours:
             return {}
@@ -152,10 +159,10 @@ def machine(since_ns: int) -> dict[str, float]:
 
 
 def press_holder(label: str) -> dict[str, float]:
-    figures: dict[str, float] = {}
     stalls.witness()
     with contextlib.ExitStack() as stack:
         pair = Pair(stack, label, holder=SMALL)
+        figures: dict[str, float] = {"pss_kb": pair.pss_kb()}
         session = Session(pair)
         stack.callback(session.is_over.set)
         since_ns, faults = time.monotonic_ns(), pair.major_faults()

@@ -36,7 +36,7 @@ ip address add {address}/16 dev eth0
 ip route add default via {gateway}
 ulimit -l 8192
 exec chroot /mnt /bin/busybox sh -c 'busybox --install -s /bin; cd /
-    nc -ll -p {echo} -e cat &
+    nc -ll -p {echo} -e cat 2>/dev/null &
     exec nc -l -p {shell} -e sh'
 """
 

@@ -5,11 +5,12 @@ import os
 import pathlib
 import shutil
 import signal
+import subprocess
 import tempfile
 
 import pytest
 
-from lab import memory, mock_pools, network, paths, timing
+from lab import memory, mock_pools, netns, network, paths, timing
 from lab.doctor import assert_line, doctor
 from lab.members import wait_listed
 
@@ -23,6 +24,8 @@ locks = pytest.mark.skipif(
 
 def limit_locking(node, size):
     """From its next start, the daemon may lock only that many bytes."""
+    if subprocess.run(["prlimit", f"--memlock={size}", "true"], check=False).returncode != 0:
+        pytest.skip(f"this user may not lock {size // KIB} KiB of memory")
     command = node.command
     node.command = lambda: ["prlimit", f"--memlock={size}", "setpriv", "--bounding-set=-ipc_lock",
                             "--inh-caps=-ipc_lock", *command()]
@@ -69,7 +72,7 @@ def test_a_standby_that_is_paged_out_takes_over_without_reading_the_disk(make_cl
 @pytest.mark.root("page out other processes")
 def test_a_standby_that_may_not_lock_its_memory_reads_the_disk_and_takes_over(make_cluster):
     """The control of the test above."""
-    if network.netns.run("stat", "-fc", "%T", "/var/tmp").strip() == "tmpfs":
+    if netns.run("stat", "-fc", "%T", "/var/tmp").strip() == "tmpfs":
         pytest.skip("/var/tmp is not on a disk")
     assert faults_in_a_failover(make_cluster, 64 * KIB) > 0
 

@@ -8,6 +8,7 @@
 #include "conf/conf.h"
 #include "text/textfile.h"
 
+#include <stdint.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -15,12 +16,16 @@
 #define SCRIPT_BYTES (32 * 1024)
 
 #define BLANKS     " \t\r\"'\\"
-#define SEPARATORS "\n;&|(){}`"
+#define SEPARATORS "\n;&|()`"
 
 struct search {
     char scripts[SCRIPTS_MAX][CONF_PATH_MAX + 1]; /* queue of scripts to read */
     unsigned script_count;
     bool expects_program;
+    /* A stack with a bit for each open parenthesis or backtick: is it among a program's arguments?
+     */
+    uint64_t in_arguments;
+    bool is_in_backticks;
 };
 
 struct word {
@@ -50,9 +55,9 @@ static struct word name_of(struct word word)
  * a number or an assignment. */
 static bool is_prefix(struct word word)
 {
-    static const char *const prefixes[] = {"if",   "then", "elif",    "else", "while",   "until",
-                                           "do",   "!",    ".",       "exec", "command", "sh",
-                                           "bash", "dash", "timeout", "env",  "nice",    NULL};
+    static const char *const prefixes[] = {
+        "if",      "then", "elif", "else", "while",   "until", "do",   "!", ".", "exec",
+        "command", "sh",   "bash", "dash", "timeout", "env",   "nice", "{", NULL};
 
     return is_among(name_of(word), prefixes) || strchr("-0123456789", word.text[0]) != NULL ||
            memchr(word.text, '=', word.length) != NULL;
@@ -79,13 +84,33 @@ static bool search_word(struct search *search, struct word word)
            word.text[word.length] != '(';
 }
 
+/* A program follows a separator, except that a command goes on after a substitution or an escaped
+ * newline. */
+static void pass_separator(struct search *search, char before, char separator)
+{
+    const bool is_backtick = separator == '`';
+
+    if (separator == ')' || (is_backtick && search->is_in_backticks)) {
+        search->expects_program = (search->in_arguments & 1) == 0;
+        search->in_arguments >>= 1;
+    } else if (separator == '(' || is_backtick) {
+        const bool is_argument = (is_backtick || before == '$') && !search->expects_program;
+
+        search->in_arguments = search->in_arguments << 1 | (is_argument ? 1 : 0);
+        search->expects_program = true;
+    } else if (separator != '\n' || before != '\\') {
+        search->expects_program = true;
+    }
+    search->is_in_backticks ^= is_backtick;
+}
+
 static bool search_text(struct search *search, const char *text)
 {
     for (const char *at = text + strspn(text, BLANKS); *at != '\0'; at += strspn(at, BLANKS)) {
         const struct word word = {at, strcspn(at, *at == '#' ? "\n" : BLANKS SEPARATORS)};
 
         if (word.length == 0)
-            search->expects_program = true;
+            pass_separator(search, at > text ? at[-1] : (char)'\0', *at);
         else if (*at != '#' && search_word(search, word))
             return true;
         at += word.length > 0 ? word.length : 1;

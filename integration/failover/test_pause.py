@@ -184,3 +184,18 @@ def test_a_lone_node_waits_after_a_boot_but_not_after_a_restart(make_cluster):
     timing.assert_below(seconds_until_held() * 1000, 3000, "a restart")
     node.socket.with_name("control.sock.held").write_text("vipgossip-held 1 another-boot\n")
     assert seconds_until_held() >= 4
+
+
+def test_a_lone_container_does_not_wait_after_a_restart_that_empties_its_tmpfs(make_cluster):
+    cluster = make_cluster(2, pause_tolerance="3s")
+    node = cluster["n1"]
+    for is_restart in False, True:
+        begin = time.monotonic()
+        node.start(env={"container": "docker"})
+        cluster.wait_holder("n1")
+        if is_restart:
+            timing.assert_below((time.monotonic() - begin) * 1000, 3000, "a restart")
+        cluster.wait_agreed("n1", nodes=["n1"])
+        node.stop_cleanly()
+        for note in node.socket.parent.glob("control.sock.*"):
+            note.unlink()

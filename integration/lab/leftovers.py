@@ -11,7 +11,8 @@ from lab import network
 TABLES = ("udp", "udp6", "raw", "raw6", "packet", "netlink", "unix")
 # What is meant to stay: the log is the laboratory's own, an order to drain outlives a restart, and
 # so do the last events, what a voter promised, and whether the node has held a VIP.
-KEPT = ("log", "state/drained", "state/events", "control.sock.voted", "control.sock.held")
+KEPT = ("log", "state/drained", "state/events", "control.sock.voted", "control.sock.held",
+        "state/held")
 
 
 def sockets(host):

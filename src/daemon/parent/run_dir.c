@@ -260,18 +260,15 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
     return abstain_ms * NS_PER_MS;
 }
 
-#define HELD_SUFFIX ".held"
 #define HELD_HEADER "vipgossip-held 1 "
 
 /* If the boot id is hidden, the note lasts as long as the directory. If the file cannot be written,
  * each start counts as the first, which only costs time. */
-bool held_begin(struct held_file *held, const char *control_socket)
+bool held_begin(struct held_file *held, const char *path)
 {
-    char path[CONF_PATH_MAX + 16];
     char boot_id[BOOT_ID_BYTES];
     char text[sizeof(held->text)];
 
-    (void)snprintf(path, sizeof(path), "%s" HELD_SUFFIX, control_socket);
     (void)read_line(BOOT_ID, boot_id, sizeof(boot_id));
     (void)snprintf(held->text, sizeof(held->text), HELD_HEADER "%s\n", boot_id);
     held->fd = -1;

@@ -39,14 +39,14 @@ uint64_t abstain_duration_ms(const struct abstain_note *note, const char *boot_i
 uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_error);
 
 /* A file that records that this node has held a VIP since the boot [SPEC R40]. It contains the boot
- * id, because the runtime directory of a container survives a reboot. */
+ * id, because its directory may survive a reboot. */
 struct held_file {
     int fd; /* the empty file; -1 if there is nothing left to record */
     char text[BOOT_ID_BYTES + 32];
 };
 
 /* Returns true if an earlier run has held a VIP since the boot. Otherwise opens the file. */
-bool held_begin(struct held_file *held, const char *control_socket);
+bool held_begin(struct held_file *held, const char *path);
 
 /* Records that this run holds a VIP. Does not need to open a file, and may be called again. */
 void held_record(struct held_file *held);

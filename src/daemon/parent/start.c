@@ -286,6 +286,20 @@ static int load_votes(struct ipc_setup *setup)
     return error;
 }
 
+/* A container's runtime directory is often a tmpfs, which a restart empties. So the note is in
+ * state_dir there, if pause_tolerance needs it. */
+static bool has_held_since_boot(struct parent *parent)
+{
+    const struct conf *conf = &parent->setup->conf;
+    char path[CONF_PATH_MAX + 16];
+
+    if ((parent->setup->deployment & IPC_IN_CONTAINER) != 0 && conf->pause_tolerance_ns != 0)
+        (void)snprintf(path, sizeof(path), "%s/held", conf->state_dir);
+    else
+        (void)snprintf(path, sizeof(path), "%s.held", conf->control_socket);
+    return held_begin(&parent->held_file, path);
+}
+
 /* Adds the VIPs' interfaces and the state saved by earlier runs. Returns 0 or -1. */
 static int complete_setup(struct parent *parent)
 {
@@ -308,7 +322,7 @@ static int complete_setup(struct parent *parent)
     setup->drained_vips = drained.vips;
     setup->drained_since_ms = drained.since_ms;
     setup->epoch = epoch_file_read(drained.directory, setup->conf.state_dir);
-    setup->is_booting = held_begin(&parent->held_file, setup->conf.control_socket) ? 0 : 1;
+    setup->is_booting = has_held_since_boot(parent) ? 0 : 1;
     return load_votes(setup);
 }
 

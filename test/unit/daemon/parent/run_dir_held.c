@@ -13,7 +13,6 @@
 #include <cmocka.h>
 
 static char directory[64];
-static char control_socket[128];
 static char path[160];
 
 static int set_up(void **state)
@@ -21,8 +20,7 @@ static int set_up(void **state)
     (void)state;
     (void)snprintf(directory, sizeof(directory), "/tmp/vg-held-XXXXXX");
     assert_non_null(mkdtemp(directory));
-    (void)snprintf(control_socket, sizeof(control_socket), "%s/control.sock", directory);
-    (void)snprintf(path, sizeof(path), "%s.held", control_socket);
+    (void)snprintf(path, sizeof(path), "%s/held", directory);
     return 0;
 }
 
@@ -37,7 +35,7 @@ static int tear_down(void **state)
 static bool run_once(bool holds)
 {
     struct held_file held;
-    const bool ret = held_begin(&held, control_socket);
+    const bool ret = held_begin(&held, path);
 
     for (unsigned i = 0; holds && i < 2; i++)
         held_record(&held);

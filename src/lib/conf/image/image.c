@@ -243,9 +243,14 @@ void image_weight(const char *text, char ret[static IMAGE_ITEM_MAX + 1])
 static bool next_outside_comment(const char **text, char ret[static IMAGE_ITEM_MAX + 1])
 {
     while (image_next_item(text, ret)) {
-        if (ret[0] != '#' && ret[0] != '!')
+        char *comment = strpbrk(ret, "#!");
+
+        if (comment != NULL) {
+            *comment = '\0';
+            *text += strcspn(*text, "\n");
+        }
+        if (ret[0] != '\0')
             return true;
-        *text += strcspn(*text, "\n");
     }
     return false;
 }

@@ -223,7 +223,7 @@ static void test_the_examples_of_arcts(void **state)
         {{ARCTS, "TRACK_INTERFACE_1=ens4 weight 20", "TRACK_INTERFACE_2=ens5 weight -5 reverse"},
          .meaning = "priority 200" ARCTS_MEANING " after 15s; check link-ens4 ens4 rise 1 fall 1 "
                     "weight -20; check link-ens5 ens5 rise 1 fall 1 weight 5"},
-        {{ARCTS, "TRACK_INTERFACE_1=ens4 # lan, weight 9", "TRACK_INTERFACE_2=ens5 weight 5 !wan",
+        {{ARCTS, "TRACK_INTERFACE_1=ens4 # lan, weight 9", "TRACK_INTERFACE_2=ens5 weight 5! wan",
           "TRACK_INTERFACE_3=#ens6"},
          .meaning = "priority 200" ARCTS_MEANING " after 15s; check link-ens4 ens4 rise 1 fall 1 "
                     "weight 0; check link-ens5 ens5 rise 1 fall 1 weight -5"},

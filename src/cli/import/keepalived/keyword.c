@@ -43,8 +43,9 @@ struct keyword {
     "keepalived for these sections only."
 #define WHY_SERVER_OPTION "not needed without virtual_server."
 #define WHY_HOST_SETTING  "not converted. Move it to the network configuration of the host."
-#define WHY_START_DELAY \
-    "not converted. For the same delay, run 'systemctl edit vipgossipd' and add under [Service]:"
+#define WHY_START_DELAY                                                                   \
+    "not converted. To delay every start, run 'systemctl edit vipgossipd' and add under " \
+    "[Service]:"
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */
 static const struct keyword sections[] = {

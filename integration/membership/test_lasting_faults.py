@@ -79,6 +79,7 @@ def test_two_holders_keep_one_vip_each(forget_soon, fault):
         cluster["n2"].reload()
     cluster.wait_alive("n1", "n2", "dead")
     assert_lasts(cluster, {VIP: "n1", OTHER_VIP: "n2"})
+    assert "n2" in listed(cluster["n1"]) and "n1" in listed(cluster["n2"])
 
 
 @timing.sensitive()

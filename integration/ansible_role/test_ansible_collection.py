@@ -132,7 +132,8 @@ def follow_step_3(controller, site):
     def run(command):
         output = good(controller.run("sh", "-c", f"echo {stock.PASSWORD} | setsid -w {command}",
                                      inside=lambda words: site.client.ns.command(*words)))
-        assert "WARNING]" not in output and "WARNING: the" not in output, output
+        # Ansible 2.14 says that of every playbook of a collection.
+        assert not re.search(r"WARNING\]: (?!running playbook inside)|WARNING: the", output), output
         return output
 
     run(preview)

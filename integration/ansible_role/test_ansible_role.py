@@ -149,6 +149,21 @@ def test_key_from_a_vault_needs_no_file(controller):
     assert not list(controller.directory.glob("*.key"))
 
 
+def test_a_preview_reads_the_key_file_and_does_not_warn_if_there_is_none(controller):
+    key = controller.directory / "vipgossip-lab.key"
+    (controller.directory / "show.yml").write_text(json.dumps([{
+        "hosts": "a", "gather_facts": False,
+        "tasks": [{"ansible.builtin.debug": {"msg": "<{{ __vipgossip_key }}>"}}]}]))
+    for content in ("", KEY):
+        if content:
+            key.write_text(f"{content}\n")
+        done = controller.run_tasks("key_load", {}, "--check")
+        assert done.returncode == 0 and "WARNING" not in done.stdout, done.stdout
+        shown = controller.run("ansible-playbook", "-i", "hosts.yml", "--check", "play.yml",
+                               "show.yml")
+        assert f"<{content}>" in shown.stdout, shown.stdout
+
+
 @pytest.mark.parametrize("variables,why", [
     ({"vipgossip_install": "deb", "vipgossip_source": "/nowhere"},
      "no package in /nowhere/build-deb either, where scripts/package would build one"),

@@ -8,11 +8,11 @@
     __vipgossip_path: "{{ vipgossip_key_path }}"
   when: vipgossip_key is not defined
 
-# In check mode the first one may not be there. default(lookup()) would look for the file always.
 - name: Read the key
   ansible.builtin.set_fact:
-    __vipgossip_key: "{{ (vipgossip_key | default('') or lookup('ansible.builtin.file',
-      vipgossip_key_path, errors='ignore' if ansible_check_mode else 'strict') or '') | trim }}"
+    __vipgossip_key: "{{ (vipgossip_key | default('') or __vipgossip_key_in_file) | trim }}"
+  vars:
+    __vipgossip_path: "{{ vipgossip_key_path }}"
   no_log: true
 
 - name: Validate the key

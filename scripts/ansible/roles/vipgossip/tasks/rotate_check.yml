@@ -70,9 +70,10 @@
 
 - name: Read the new key
   ansible.builtin.set_fact:
-    __vipgossip_key_next: "{{ (vipgossip_key_next | default('') or lookup('ansible.builtin.file',
-      vipgossip_key_path ~ '.next', errors='ignore' if ansible_check_mode else 'strict') or '')
+    __vipgossip_key_next: "{{ (vipgossip_key_next | default('') or __vipgossip_key_in_file)
       | trim }}"
+  vars:
+    __vipgossip_path: "{{ vipgossip_key_path }}.next"
   no_log: true
 
 - name: Validate the new key

@@ -27,6 +27,12 @@ __vipgossip_sections: "{{ vipgossip_vips | default([]) + vipgossip_pools }}"
 __vipgossip_votes: "{{ __vipgossip_sections | selectattr('mode', 'defined')
   | selectattr('mode', 'equalto', 'quorum') | length > 0 }}"
 __vipgossip_key_form: "^[A-Za-z0-9+/]{43}=$"
+# The key in the file __vipgossip_path. There is no file with a key from a vault, and check mode
+# creates none. Ansible 2.14 evaluates this variable even where its value is not used.
+__vipgossip_key_in_file: "{{ '' if vipgossip_key | default('') or ansible_check_mode
+  and not query('ansible.builtin.first_found', [__vipgossip_path], skip=true)
+  else lookup('ansible.builtin.file', __vipgossip_path,
+  errors='ignore' if ansible_check_mode else 'strict') or '' }}"
 __vipgossip_retries: "{{ [1, vipgossip_wait | int] | max }}"
 __vipgossip_deb: "{{ vipgossip_deb | default(__vipgossip_artifact | default(''), true)
   | default(lookup('ansible.builtin.pipe', 'ls -t ' ~ (vipgossip_source | quote)

@@ -145,16 +145,18 @@ def test_ssh_aliases_give_the_same_files_in_every_run(fleet):
     assert not good(fleet.play("deploy", "--limit", "!n1", "-e", "vipgossip_wait=1")).changed()
 
     three = fleet.vary({"n3": {}})
-    alone = fleet.play("deploy", "--limit", "n3", inventory=three)
-    assert alone.code != 0 and not alone.changed() and not n3.path("etc/vipgossip").exists()
-    assert re.search("address of n1: it is unreachable.* Set vipgossip_address", alone.text)
     preview = good(fleet.play("deploy", "--check", "--diff", "--limit", "n2", inventory=three))
     assert re.findall(r"^[-+] +address = (.*)", preview.text, re.M) == [f'"{n3.host.v4}"']
 
 
-def test_a_node_of_an_open_cluster_needs_no_other_host(fleet):
-    fleet.inventory = fleet.vary({"gone": {}}, vipgossip_open=True, vipgossip_wait=15)
-    good(fleet.play("deploy", "--limit", "n1"))
+def test_a_new_host_that_is_down_stops_a_closed_cluster_but_no_open_one(fleet):
     host = fleet.hosts["n1"]
+    fleet.hosts["n2"].host.ns.ip("link set eth0 down")
+    closed = fleet.play("deploy", "--limit", "n1")
+    assert closed.code != 0 and not closed.changed() and not host.path("etc/vipgossip").exists()
+    assert re.search("address of n2: it is unreachable.* Set vipgossip_address", closed.text)
+
+    fleet.inventory = fleet.vary(vipgossip_open=True, vipgossip_wait=15)
+    good(fleet.play("deploy", "--limit", "n1"))
     assert listed(host) == {"n1": host.host.v4}
     assert f'\njoin = "{host.host.v4}"\n' in host.path("etc/vipgossip/vipgossip.conf").read_text()

@@ -103,7 +103,7 @@ def test_the_notes_install_it_and_apt_upgrades_one_node_after_the_other(site, gi
     before = [(version(host), host.show("MainPID")) for host in site.hosts]
 
     github.release("2", artifacts.repack(package, "+1"))
-    upgrade = pages.block("docs/INSTALL.md", "apt-get update && apt-get upgrade")
+    upgrade = pages.block("docs/INSTALL.md", "apt update")
     with contextlib.closing(client.Client(site.net, stock.VIP)) as one:
         for host in (standby, holder):
             assert_no_complaint(host.paste(upgrade.replace("upgrade", "upgrade -y")))

@@ -168,15 +168,18 @@ def test_the_quick_start_and_the_upgrade_work_when_pasted_at_once(site):
     newer = "localhost:0/vipgossip:newer"
     for host in site.nodes:
         host.sh(f"docker tag vipgossip {newer}")
+    deploy = f"export VIPGOSSIP_IMAGE={newer}\n" + setup.partition("\n")[2]
+    result = pages.block("docs/DOCKER.md", "docker service inspect")
 
     def upgrade():
-        site.paste(f"export VIPGOSSIP_IMAGE={newer}\n" + setup.partition("\n")[2])
-        result = pages.block("docs/DOCKER.md", "docker service inspect")
+        site.paste(deploy)
         until(lambda: site.paste(result) == "completed\n", "the update has ended")
 
     assert http_client.longest_outage(site.hosts.client, VIP, upgrade) <= FAILOVER_SECONDS
     for host in site.nodes:
         assert host.sh("docker ps -f name=vipgossip --format '{{.Image}}'").split() == [newer] * 2
+    site.paste(deploy)
+    assert site.paste(result) == "\n"
 
 
 def test_a_clone_is_enough_for_a_swarm(site):

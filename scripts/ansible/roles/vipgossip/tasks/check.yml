@@ -140,7 +140,9 @@
       {%- endfor -%}
       {{ folders }}
   run_once: true
-  when: vipgossip_key is not defined and __vipgossip_exposing | length > 0
+  when:
+    - vipgossip_key is not defined
+    - __vipgossip_exposing | length > 0
 
 - name: Look for an unfinished key rotation
   ansible.builtin.stat:

@@ -12,6 +12,9 @@
 /* The mean time between two tests of the links. Every node replies to each test, so the time grows
  * with their number, to keep below a switch's limit on ARP packets [SPEC R162]. */
 #define TEST_PER_NODE_NS NS_PER_S
+/* A host that is switched off needs few tests: the time grows to this part of its absence. */
+#define TESTS_PER_ABSENCE   16U
+#define TEST_SPACING_MAX_NS (60 * NS_PER_S)
 
 /* The keeper reports a neighbour's reply only with the next probe, so a self-test needs two. */
 #define SELF_TEST_PROBES_MIN 2U
@@ -40,10 +43,25 @@ static void note_link_frames(struct discovery *discovery)
     }
 }
 
+static uint64_t absence_ns(const struct discovery *discovery, const struct discovery_peer *peer)
+{
+    return mono_elapsed(discovery->now, mono_max(peer->seen, peer->shown));
+}
+
+static uint64_t mean_spacing_ns(const struct discovery *discovery)
+{
+    uint64_t slow_ns = TEST_SPACING_MAX_NS;
+    for (int i = 0; i < discovery->peer_count; i++)
+        if (is_missing(discovery, &discovery->peers[i]))
+            slow_ns =
+                span_min(slow_ns, absence_ns(discovery, &discovery->peers[i]) / TESTS_PER_ABSENCE);
+    return span_max(slow_ns, (discovery->peer_count + 1U) * TEST_PER_NODE_NS);
+}
+
 /* Returns a random time, because all nodes miss a member at the same moment. */
 static uint64_t draw_spacing_ns(const struct discovery *discovery)
 {
-    const uint64_t mean_ns = (discovery->peer_count + 1U) * TEST_PER_NODE_NS;
+    const uint64_t mean_ns = mean_spacing_ns(discovery);
     return mean_ns / 2 + random_siphash(discovery->core->random_key, discovery->now.ns) % mean_ns;
 }
 
@@ -55,6 +73,9 @@ static void test_links_if_due(struct discovery *discovery)
         absence->test_next = (struct mono){0};
         return;
     }
+    /* A sign of life, or another missing member, ends the slow pace. */
+    if (mono_elapsed(absence->test_next, discovery->now) > mean_spacing_ns(discovery) * 3 / 2)
+        absence->test_next = mono_add(discovery->now, draw_spacing_ns(discovery));
     if (!mono_reached(discovery->now, absence->test_next))
         return;
     const bool is_first = absence->test_next.ns == 0;
@@ -70,9 +91,8 @@ static void test_links_if_due(struct discovery *discovery)
 static bool has_timed_out(const struct discovery *discovery, int at)
 {
     const struct discovery_peer *peer = &discovery->peers[at];
-    const uint64_t absent_ns = mono_elapsed(discovery->now, mono_max(peer->seen, peer->shown));
-    return absent_ns >= discovery->forget_after_ns && roster_is_forgettable(discovery, at) &&
-           !roster_runs_unheard(discovery, peer);
+    return absence_ns(discovery, peer) >= discovery->forget_after_ns &&
+           roster_is_forgettable(discovery, at) && !roster_runs_unheard(discovery, peer);
 }
 
 static bool has_timeout(const struct discovery *discovery)

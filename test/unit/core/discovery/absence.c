@@ -295,6 +295,33 @@ static void test_a_duplicate_gets_the_name_of_a_dead_node(void **state)
     cluster_free(cluster);
 }
 
+static unsigned count_link_tests(struct cluster *cluster, unsigned seconds)
+{
+    const struct discovery_absence *absence = &cluster_discovery(cluster, A)->absence;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < seconds; i++) {
+        const struct mono before = absence->test_next;
+        cluster_run(cluster, NS_PER_S);
+        count += absence->test_next.ns != before.ns ? 1 : 0;
+    }
+    return count;
+}
+
+static void test_the_link_is_tested_rarely_for_a_node_that_stays_off(void **state)
+{
+    (void)state;
+    struct cluster_config config = open_config(3);
+    config.forget_after_ns = 86400 * NS_PER_S;
+    struct cluster *cluster = form_with(&config);
+    cluster_crash(cluster, C);
+    cluster_run(cluster, 1000 * NS_PER_S);
+    assert_in_range(count_link_tests(cluster, 180), 1, 6);
+    block_heartbeats(cluster, B, true);
+    assert_in_range(count_link_tests(cluster, 30), 5, 30);
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -311,6 +338,7 @@ int main(void)
         cmocka_unit_test(test_the_clients_return_at_once_to_a_holder_that_was_cut_off),
         cmocka_unit_test(test_a_standby_that_was_frozen_does_not_take_the_vip),
         cmocka_unit_test(test_a_duplicate_gets_the_name_of_a_dead_node),
+        cmocka_unit_test(test_the_link_is_tested_rarely_for_a_node_that_stays_off),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -54,6 +54,15 @@ static bool advise_leftover(const struct doctor *doctor, const struct conf_addre
 #define ADVICE_IF_NEEDED \
     "If this host needs the address, give the VIP an unused address; otherwise "
 
+/* The holder learns only from this host's daemon that a stray copy has gone. */
+static const char *advise_starting_first(const struct doctor *doctor)
+{
+    if (doctor->status->is_known || doctor_is_locked_out(doctor))
+        return "";
+    return ". If another node holds the VIP, start vipgossipd here first, or this host's clients "
+           "wait for up to a minute";
+}
+
 /* Reports a VIP address on this host that vipgossip did not add. */
 static void say_foreign(const struct doctor *doctor, const struct kernel_address *address,
                         struct doctor_line *line)
@@ -100,12 +109,14 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                       doctor_quote(doctor, RUN_DOCTOR).text);
     } else if (find_origin(doctor, text, origin)) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s", text, interface, origin);
-        doctor_remedy(line, ADVICE_IF_NEEDED "remove it from %s, then run 'ip addr del %s dev %s'",
-                      origin, whole, interface);
+        doctor_remedy(line,
+                      ADVICE_IF_NEEDED "remove it from %s, then run 'ip addr del %s dev %s'%s",
+                      origin, whole, interface, advise_starting_first(doctor));
     } else {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, added by hand or by an unknown program", text,
                    interface);
-        doctor_remedy(line, ADVICE_IF_NEEDED "run 'ip addr del %s dev %s'", whole, interface);
+        doctor_remedy(line, ADVICE_IF_NEEDED "run 'ip addr del %s dev %s'%s", whole, interface,
+                      advise_starting_first(doctor));
     }
 }
 

@@ -139,6 +139,9 @@ static void test_address_is_ours_by_its_mark_and_else_somebody_is_named(void **s
     expect(patient, doctor_address, DOCTOR_OK, "expires in 2 s", "");
     vip->valid_s = UINT32_MAX;
     expect(patient, doctor_address, DOCTOR_WARN, "left on eth0", "ip addr del 10.0.0.100/32");
+    vip->mark = 0;
+    expect(patient, doctor_address, DOCTOR_FAIL, "unknown program", "start vipgossipd here first");
+    vip->mark = KERNEL_MARK;
     answer(patient, "{}");
     expect(patient, doctor_address, DOCTOR_OK, "held by vipgossipd", "");
     vip->mark = 0;

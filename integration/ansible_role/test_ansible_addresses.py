@@ -55,6 +55,7 @@ def find(tmp_path):
     pytest.param([LAN, "address add 192.168.4.9/24 dev lan", "address add 192.168.4.8/32 dev lan"],
                  [VIP], "192.168.4.1", id="another program's VIPs"),
     pytest.param([WAN, DEFAULT, DOCKER], [VIP], "10.1.0.1", id="a routed VIP"),
+    pytest.param([WAN, DEFAULT, DOCKER], ["172.17.5.100"], "10.1.0.1", id="a Docker bridge"),
     pytest.param(["address add 10.1.0.1/32 dev wan", f"address add {VIP}/32 dev wan", DEFAULT,
                   DOCKER], [VIP], "10.1.0.1", id="a cloud"),
     pytest.param([WAN, "address add 127.0.1.1/8 dev wan scope host"], [VIP], "10.1.0.1",
@@ -74,6 +75,24 @@ def test_of_two_networks_with_vips_the_common_one_is_chosen(find):
     assert find(hosts, [VIP, "10.1.0.100"]) == {"a": "10.1.0.1", "b": "10.1.0.2"}
 
 
+def test_a_witness_outside_the_network_of_the_vip_shares_another_with_the_nodes(find):
+    hosts = {"a": [[LAN, WAN]], "w": [["address add 10.1.0.3/24 dev wan"]]}
+    assert find(hosts) == {"a": "10.1.0.1", "w": "10.1.0.3"}
+
+
+def test_a_new_host_joins_the_network_that_its_peers_use(find):
+    hosts = {"a": [[LAN, WAN], node("a", "10.1.0.1")],
+             "b": [["address add 192.168.4.2/24 dev lan", "address add 10.1.0.2/24 dev wan"]]}
+    assert find(hosts) == {"a": "10.1.0.1", "b": "10.1.0.2"}
+
+
+def test_a_network_that_each_host_has_for_itself_is_not_shared(find):
+    local = "address add 192.168.122.1/24 dev lan"
+    hosts = {"a": [[local, WAN, DEFAULT]],
+             "b": [[local, "address add 10.2.0.2/24 dev wan", DEFAULT]]}
+    assert find(hosts) == {"a": "10.1.0.1", "b": "10.2.0.2"}
+
+
 def test_a_node_keeps_the_addresses_that_it_is_known_by(find):
     configuration = node("a", "10.1.0.1", "192.168.4.1") + node("b", "10.1.0.2")
     assert find({"a": [[LAN, WAN], configuration]}, absent=["b"]) == {
@@ -86,7 +105,7 @@ def test_a_replaced_host_gets_its_new_address(find):
 
 
 @pytest.mark.parametrize("hosts,more,why", [
-    ({"a": [[WAN, DOCKER]]}, {}, "a: it could be 10.1.0.1 or 172.17.0.1"),
+    ({"a": [[WAN, "address add 10.2.0.1/24 dev lan"]]}, {}, "a: it could be 10.1.0.1 or 10.2.0.1"),
     ({"a": [[f"address add {VIP}/24 dev lan"]]}, {}, "a: it has no address of its own"),
     ({"a": [[WAN, DEFAULT], node("a", "192.168.4.1")]}, {}, "a: it no longer has 192.168.4.1"),
     ({"a": [[WAN]], "b": [[WAN]]}, {}, "b: a has 10.1.0.1 too"),

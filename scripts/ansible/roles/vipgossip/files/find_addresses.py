@@ -19,6 +19,8 @@ import sys
 from typing import Any, NamedTuple
 
 NODE = re.compile(r'^node "([^"]+)" *\{\s*address *= *(\{[^}]*\}|"[^"]*")', re.M)
+# Their networks end at this host, even if they happen to contain a VIP.
+DOCKER_BRIDGE = re.compile(r"docker\d+|docker_gwbridge|br-[0-9a-f]{12}")
 
 
 class Unknown(Exception):
@@ -34,6 +36,7 @@ class Candidate(NamedTuple):
 
 class Rank(NamedTuple):
     """What speaks for a candidate, the strongest reason first."""
+    reaches_all_nodes: bool  # every other node has an address in its network
     nodes_in_vip_network: int  # 0 if its network has no VIP
     earliness_of_vip: int
     is_on_default_route: bool
@@ -70,6 +73,8 @@ def parse_host(report: list[str], vips: list[list[Any]]) -> Host:
                for version, routes in ((4, routes4), (6, routes6))}
     candidates = []
     for link in links:
+        if DOCKER_BRIDGE.fullmatch(link.get("ifname", "")):
+            continue
         for entry in link.get("addr_info", []):
             if entry.get("scope") != "global" or entry.get("temporary") or entry.get("dadfailed"):
                 continue
@@ -98,30 +103,45 @@ class Cluster:
         found = {tuple(host.configured.get(name, ())) for host in self.hosts.values()}
         return [list(addresses) for addresses in sorted(found) if addresses]
 
-    def count_nodes_in(self, network: Any) -> int:
-        def addresses(name: str) -> list[Any]:
-            if name not in self.wanted:
-                return parse_addresses(self.given[name])
-            if name in self.hosts:
-                return [candidate.address.ip for candidate in self.hosts[name].candidates]
-            return parse_addresses(self.recall(name))
-        return sum(any(one in network for one in addresses(name)) for name in self.given)
-
-    def rank(self, candidate: Candidate) -> Rank:
-        address, network = candidate.address, candidate.address.network
-        places = [place for place, vip in enumerate(self.vips) if vip[0] in network]
-        return Rank(self.count_nodes_in(network) if places else 0, -min(places, default=0),
-                    candidate.is_on_default_route, address.version == 4,
-                    network.num_addresses > 1, not candidate.is_additional)
-
-    def choose(self, name: str) -> list[str]:
-        """Returns the addresses of a host that replied. It keeps those that it is known by, because
-        a node cannot change them without a restart."""
+    def find_known(self, name: str) -> list[str]:
+        """Returns the addresses that a host is known by and still has. It keeps those, because a
+        node cannot change them without a restart."""
         host = self.hosts[name]
         present = {str(candidate.address.ip) for candidate in host.candidates}
         for addresses in (host.configured.get(name), *self.recall(name)):
             if addresses and present.issuperset(addresses):
                 return addresses
+        return []
+
+    def list_possible(self, name: str) -> list[Any]:
+        """Lists the addresses that the node may end up with."""
+        if name not in self.wanted:
+            return parse_addresses(self.given[name])
+        if name not in self.hosts:
+            return parse_addresses(self.recall(name))
+        return (parse_addresses(self.find_known(name)) or
+                [candidate.address.ip for candidate in self.hosts[name].candidates])
+
+    def count_nodes_in(self, network: Any) -> int:
+        """Nodes with equal addresses count as one: their network, such as libvirt's, is local."""
+        found = {frozenset(one for one in self.list_possible(name) if one in network)
+                 for name in self.given}
+        return len(found - {frozenset()})
+
+    def rank(self, candidate: Candidate) -> Rank:
+        address, network = candidate.address, candidate.address.network
+        places = [place for place, vip in enumerate(self.vips) if vip[0] in network]
+        nodes = self.count_nodes_in(network)
+        return Rank(nodes == len(self.given), nodes if places else 0, -min(places, default=0),
+                    candidate.is_on_default_route, address.version == 4,
+                    network.num_addresses > 1, not candidate.is_additional)
+
+    def choose(self, name: str) -> list[str]:
+        """Returns the addresses of a host that replied."""
+        host = self.hosts[name]
+        known = self.find_known(name)
+        if known:
+            return known
         if not host.candidates:
             raise Unknown("it has no address of its own")
         highest = max(map(self.rank, host.candidates))

@@ -21,7 +21,9 @@
   vars:
     __vipgossip_script: |
       mkdir -p "${2%/*}"
+      # In a clone, an inventory and its cluster key may be in scripts/ansible.
       tar -C "$1" --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -cf - \
+          --exclude=scripts/ansible \
           CMakeLists.txt LICENSE docs src scripts vipgossip.conf.example | gzip -n >"$2"
   delegate_to: localhost
   become: false

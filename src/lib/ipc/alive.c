@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "ipc/alive.h"
 
+#include "common/span.h"
+
 #include <errno.h>
 #include <sys/timerfd.h>
 
@@ -21,10 +23,15 @@ void ipc_alive_reset(int fd, unsigned next_s)
     (void)timerfd_settime(fd, 0, &value, NULL);
 }
 
-bool ipc_alive_check(int fd)
+uint64_t ipc_alive_left_ns(int fd)
 {
     struct itimerspec left = {0};
 
     (void)timerfd_gettime(fd, &left);
-    return left.it_value.tv_sec != 0 || left.it_value.tv_nsec != 0;
+    return (uint64_t)left.it_value.tv_sec * NS_PER_S + (uint64_t)left.it_value.tv_nsec;
+}
+
+bool ipc_alive_check(int fd)
+{
+    return ipc_alive_left_ns(fd) != 0;
 }

@@ -16,6 +16,8 @@
 #define WATCH_STEP_MAX_NS (1250 * NS_PER_MS)
 /* Lets a working parent start the next checker first, so that no VIP moves. */
 #define REPLACE_SLACK_NS (500 * NS_PER_MS)
+/* The checker sets its timer to 2 s. The parent sets it to IPC_ALIVE_IDLE_S when it forks one. */
+#define OWN_TIMER_MAX_NS (2500 * NS_PER_MS)
 
 static void drop_oldest(struct checker_link *link)
 {
@@ -51,9 +53,10 @@ void checker_link_send(struct checker_link *link, struct ipc_hook_call *call)
 
 static bool on_message(void *arg)
 {
-    const struct checker_link *link = arg;
+    struct checker_link *link = arg;
     const union ipc_checker_report *report = &link->inbox;
 
+    link->forked_until = (struct mono){0}; /* the checker has run */
     if (report->type == IPC_CHECKER_RESULT)
         link->handlers.result(link->handlers.arg, &report->result);
     else if (report->type == IPC_CHECKER_SERVICE)
@@ -89,8 +92,16 @@ void checker_link_unwatch(struct checker_link *link)
 
 void checker_link_watch(struct checker_link *link, struct mono now, unsigned pause_s)
 {
-    if (link->alive_fd < 0 || ipc_alive_check(link->alive_fd)) {
-        checker_link_unwatch(link);
+    const uint64_t left_ns = link->alive_fd < 0 ? 1 : ipc_alive_left_ns(link->alive_fd);
+
+    if (left_ns > OWN_TIMER_MAX_NS)
+        link->forked_until = mono_add(now, left_ns + REPLACE_SLACK_NS);
+    if (left_ns != 0) {
+        /* On a host that thrashes, the next checker may never get to run either. */
+        if (mono_before(now, link->forked_until))
+            link->expired_at = (struct mono){0};
+        else
+            checker_link_unwatch(link);
         return;
     }
     if (link->expired_at.ns != 0)

@@ -32,10 +32,11 @@ struct checker_link {
     unsigned count;
     bool is_lost; /* the checker has exited, or sent an invalid message */
     struct checker_link_handlers handlers;
-    int alive_fd;           /* IPC_FD_CHECKER_ALIVE, or -1; set by the caller */
-    struct mono expired_at; /* when that timer was last found expired; 0 while it runs */
-    uint64_t overdue_ns;    /* how long the engine has watched it stay expired */
-    bool is_stalled;        /* see checker_link_watch() */
+    int alive_fd;             /* IPC_FD_CHECKER_ALIVE, or -1; set by the caller */
+    struct mono expired_at;   /* when that timer was last found expired; 0 while it runs */
+    uint64_t overdue_ns;      /* how long the engine has watched it stay expired */
+    struct mono forked_until; /* until then, that timer may run only because of a fork */
+    bool is_stalled;          /* see checker_link_watch() */
 };
 
 /* Details of a check for the status. The core holds the check's state. */

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /* The keeper's watchdog interval while it holds addresses, and while it holds none. */
 #define IPC_ALIVE_S      1U
@@ -25,6 +26,9 @@ int ipc_alive_open(void);
 
 /* Resets the timer. The caller must do so again within `next_s` seconds. */
 void ipc_alive_reset(int fd, unsigned next_s);
+
+/* Returns the time until the timer expires, or 0. */
+uint64_t ipc_alive_left_ns(int fd);
 
 /* Returns false if the timer has expired. */
 bool ipc_alive_check(int fd);

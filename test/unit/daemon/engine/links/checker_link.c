@@ -54,9 +54,21 @@ static void test_a_checker_has_stalled_once_the_parent_should_have_replaced_it(v
 
     assert_false(is_stalled_after(bench, IPC_ALIVE_FROZEN_CHECKS + 1, 0));
     assert_true(is_stalled_after(bench, 1, 0));
-    ipc_alive_reset(bench->link.alive_fd, 3600);
+    ipc_alive_reset(bench->link.alive_fd, 2 * IPC_ALIVE_S);
     assert_false(is_stalled_after(bench, 1, 0));
     assert_false(is_stalled_after(bench, 100, 0));
+}
+
+static void test_a_new_checker_that_never_runs_does_not_end_the_stall(void **state)
+{
+    struct bench *bench = *state;
+
+    assert_true(is_stalled_after(bench, IPC_ALIVE_FROZEN_CHECKS + 2, 0));
+    ipc_alive_reset(bench->link.alive_fd, IPC_ALIVE_IDLE_S); /* the parent's fork */
+    assert_true(is_stalled_after(bench, 1, 0));
+    ipc_alive_reset(bench->link.alive_fd, 2 * IPC_ALIVE_S); /* what is left of that time */
+    assert_true(is_stalled_after(bench, IPC_ALIVE_IDLE_S, 0));
+    assert_false(is_stalled_after(bench, 1, 0)); /* by now the checker must have reset it */
 }
 
 static void test_a_tolerated_pause_is_added(void **state)
@@ -79,6 +91,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(
             test_a_checker_has_stalled_once_the_parent_should_have_replaced_it, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_a_new_checker_that_never_runs_does_not_end_the_stall,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_a_tolerated_pause_is_added, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_a_suspended_machine_is_no_stall_of_the_checker, set_up,
                                         tear_down),

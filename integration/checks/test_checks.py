@@ -385,6 +385,19 @@ def test_a_checker_that_stands_still_is_named_and_replaced(make_cluster):
     assert cluster.holders() == {"n1"}
 
 
+@timing.sensitive()
+def test_a_rare_check_recovers_at_once_after_a_stall_of_the_checker(make_cluster):
+    cluster = make_cluster(2, check={"fit": flag_check(exec=["/bin/true"], interval="10m", rise=2)})
+    cluster.start().settle("n1")
+    stalled = [cluster["n1"].pids()[0], checker_pid(cluster["n1"])]
+    for pid in stalled:
+        os.kill(pid, signal.SIGSTOP)
+    cluster.wait_holder("n2")
+    for pid in reversed(stalled):
+        os.kill(pid, signal.SIGCONT)
+    cluster.settle("n1")
+
+
 def test_checker_and_what_it_started_end_with_the_daemon(make_cluster):
     cluster = make_cluster(1, check={"hangs": flag_check(exec=["/bin/sleep", "1000"])})
     cluster.start()

@@ -38,6 +38,11 @@ void from_checker_result(void *arg, const struct ipc_result *result)
     memcpy(note->detail, result->detail, sizeof note->detail);
     if (result->outcome != IPC_OUTCOME_UNKNOWN && !note->is_starting)
         step_feed(engine, &event);
+    /* `rise` intervals may take many minutes, and the service has not been seen to fail. */
+    note->has_stalled = note->has_stalled && event.check.passed &&
+                        engine_check(engine, event.check.check).state == CHECK_FAILED;
+    if (note->has_stalled)
+        step_request_recheck(engine, event.check.check);
 }
 
 static void feed_swarm(struct engine *engine)
@@ -122,11 +127,12 @@ static void fail_stalled_check(struct engine *engine, uint8_t check)
     if (engine->conf.checks[check].weight > 0 || engine_check(engine, check).state == CHECK_FAILED)
         return;
     note->is_error = true;
+    note->has_stalled = true;
     ipc_text_set(note->detail, sizeof note->detail, "vipgossip-checker does not respond");
     step_feed(engine, &event);
 }
 
-/* A holder_only check gets no result on a standby that could end such a failure. */
+/* Reruns the checks that the stall has failed. A holder_only check may not be running at all. */
 static void end_stall(struct engine *engine)
 {
     EACH_BIT (check, conf_checks(&engine->conf)) {
@@ -135,6 +141,8 @@ static void end_stall(struct engine *engine)
 
         if (engine->conf.checks[check].holder_only)
             step_feed(engine, &event);
+        else if (engine->inputs.checks[check].has_stalled)
+            step_request_recheck(engine, check);
     }
 }
 

@@ -45,6 +45,7 @@ struct check_status {
     bool heard;
     bool is_error;        /* the last result was IPC_OUTCOME_ERROR */
     bool is_starting;     /* the last result was IPC_OUTCOME_STARTING */
+    bool has_stalled;     /* it has failed for a stall of the checker, and has only passed since */
     struct mono heard_at; /* the time of the last result */
     char detail[IPC_DETAIL_MAX];
 };

@@ -150,8 +150,8 @@ static bool execute_sends(struct engine *engine)
     return has_sent_any(engine, sent, refused);
 }
 
-/* Asks the checker to run a check now. If allocation fails, the core proceeds after its timeout. */
-static void request_recheck(struct engine *engine, uint8_t check)
+/* If allocation fails, the core proceeds after its timeout. */
+void step_request_recheck(struct engine *engine, uint8_t check)
 {
     struct ipc_hook_call *call = calloc(1, ipc_hook_call_size(0));
 
@@ -217,7 +217,7 @@ static void execute_action(struct engine *engine, const struct action *action)
         step_reset_watchdog(engine);
         break;
     case ACTION_RECHECK:
-        request_recheck(engine, action->recheck.check);
+        step_request_recheck(engine, action->recheck.check);
         break;
     case ACTION_CHANGE:
         changes_publish(engine, &action->change);

@@ -27,6 +27,8 @@ void step_end(struct engine *engine, int exit_code);
 /* Resets the parent's watchdog. The timeout is longer if no other node could take over this node's
  * VIPs, so that it keeps them through a stall. */
 void step_reset_watchdog(const struct engine *engine);
+/* Asks the checker to run a check now. Does nothing if memory is short. */
+void step_request_recheck(struct engine *engine, uint8_t check);
 
 /* --- changes.c --- */
 

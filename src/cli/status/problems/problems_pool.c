@@ -6,6 +6,7 @@
  */
 #include "problems/problems_pool.h"
 
+#include "ipc/checker.h"
 #include "problems/problems_egress.h"
 #include "status/peer.h"
 #include "status/pool.h"
@@ -165,10 +166,14 @@ static void report_docker(const struct view *view, const struct snapshot_mistake
         view, PROBLEM(status, "docker_unreadable"),
         "%s cannot read Docker, so containers there get no pool address or soon lose it: %s",
         problems_join_names(&nodes).text, snapshot_text_or(mistake->subject, "no reason given"));
-    problems_remedy(
-        view,
-        "check that Docker and its socket proxy, if any, are running, and that %s is their socket",
-        view->facts->environment ? "VIPGOSSIP_DOCKER" : "docker_socket of the pool");
+    if (snapshot_equals(mistake->subject, IPC_DETAIL_STALLED))
+        problems_remedy(view, "check the memory and disk of %s ('vmstat 1')", nodes.items[0]);
+    else
+        problems_remedy(view,
+                        "check that Docker and its socket proxy, if any, are running, and that %s "
+                        "is their socket",
+                        view->facts->environment ? "VIPGOSSIP_DOCKER"
+                                                 : "docker_socket of the pool");
     problems_refer(view, "; ", nodes.items[0], "");
 }
 

@@ -56,9 +56,11 @@ static bool judge_role(const struct view *view, const struct snapshot_vip *vip)
             problems_add(view, CRITICAL("role_nowhere"),
                          "VIP %s has no holder: role check %s passes on no candidate", vip->name,
                          check->name);
-        problems_remedy(view,
-                        "start or promote the service that the VIP follows (result on %s: %s)%s",
-                        view->self, snapshot_text_or(check->detail, "none"), undrain.text);
+        problems_remedy(
+            view,
+            "read the check's result in the status of each candidate; if none has the role, "
+            "start or promote the service that the VIP follows (result on %s: %s)%s",
+            view->self, snapshot_text_or(check->detail, "none"), undrain.text);
         return true;
     }
     return false;

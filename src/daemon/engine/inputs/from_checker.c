@@ -128,7 +128,7 @@ static void fail_stalled_check(struct engine *engine, uint8_t check)
         return;
     note->is_error = true;
     note->has_stalled = true;
-    ipc_text_set(note->detail, sizeof note->detail, "vipgossip-checker does not respond");
+    ipc_text_set(note->detail, sizeof note->detail, IPC_DETAIL_STALLED);
     step_feed(engine, &event);
 }
 

@@ -131,7 +131,7 @@ static void log_new_mistakes(const struct pools *pools)
 static void publish_inventory(struct engine *engine)
 {
     static const struct ipc_mistake silence = {.kind = IPC_MISTAKE_DOCKER,
-                                               .subject = "vipgossip-checker does not respond"};
+                                               .subject = IPC_DETAIL_STALLED};
     struct pools *pools = &engine->pools;
     struct inventory *own = &pools->inventories.own;
     struct tenants tenants[VIPS_MAX] = {0};

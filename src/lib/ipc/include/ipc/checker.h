@@ -33,6 +33,8 @@ enum ipc_checker_type {
 #define IPC_DETAIL_MAX 96 /* bytes of a result's text, including the NUL */
 /* Begins the text of a result if the check may not use its socket. */
 #define IPC_DETAIL_DENIED "permission denied on "
+/* What the engine puts in place of the results of a checker that has stalled. */
+#define IPC_DETAIL_STALLED "vipgossip-checker does not respond"
 /* Begins it if the check runs ping, which cannot open its socket. */
 #define IPC_DETAIL_PING "ping lacks a privilege"
 

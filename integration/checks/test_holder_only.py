@@ -103,13 +103,23 @@ def test_a_failure_survives_a_reload_but_not_a_restart(make_cluster):
     pair = Pair(make_cluster)
     cluster = pair.start()
     pair.fail_over()
-    pair.configure("n1", check={"app": {"start_period": "20s", "fall": 4}})
+    pair.configure("n1", check={"app": {"start_period": "20s", "exec": ["/bin/true"]}})
     assert cluster["n1"].tool("reload").returncode == 0
     pair.stays_on("n2")
-    pair.serve("n1")
+    assert "exit code 1" in cluster["n1"].status()["problems"][0]
     cluster["n1"].stop_cleanly()
     cluster.start("n1").settle("n1")
     pair.wait_level("ok")
+
+
+@timing.sensitive()
+def test_a_reload_that_edits_the_check_applies_on_the_holder(make_cluster):
+    pair = Pair(make_cluster, {"start_period": "0s"})
+    cluster = pair.start()
+    pair.configure("n1", check={"app": {"exec": None, "tcp": "127.0.0.1:9"}})
+    assert cluster["n1"].tool("reload").returncode == 0
+    pair.serve("n2")
+    cluster.settle("n2")
 
 
 @timing.sensitive()

@@ -64,6 +64,15 @@ bool conf_change_is_same_check(const struct conf_reload *reload, unsigned before
     return true;
 }
 
+bool conf_change_keeps_result(const struct conf_reload *reload, unsigned before, unsigned after)
+{
+    const struct conf_check *was = &reload->before->checks[before];
+    const struct conf_check *now = &reload->after->checks[after];
+
+    return conf_change_is_same_check(reload, before, after) ||
+           (was->holder_only && now->holder_only && strcmp(was->name, now->name) == 0);
+}
+
 void conf_change_find(const struct conf_reload *reload, struct conf_change *ret)
 {
     const struct conf *before = reload->before;
@@ -82,7 +91,7 @@ void conf_change_find(const struct conf_reload *reload, struct conf_change *ret)
         if (is_same_vip(reload, i, i))
             ret->vips &= ~(UINT32_C(1) << i);
     for (unsigned i = 0; i < before->check_count && i < after->check_count; i++)
-        if (conf_change_is_same_check(reload, i, i))
+        if (conf_change_keeps_result(reload, i, i))
             ret->checks &= ~(UINT32_C(1) << i);
 }
 

@@ -24,7 +24,7 @@ static int find_check(const struct conf_reload *reload, unsigned after)
 {
     const int was = conf_check_index(reload->before, reload->after->checks[after].name);
 
-    return was >= 0 && conf_change_is_same_check(reload, (unsigned)was, after) ? was : -1;
+    return was >= 0 && conf_change_keeps_result(reload, (unsigned)was, after) ? was : -1;
 }
 
 /* Assigns slots: existing entries keep theirs, and new ones take the first free slots. */

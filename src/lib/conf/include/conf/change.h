@@ -37,6 +37,8 @@ bool conf_change_is_same_value(const struct conf_reload *reload, const struct co
 /* Returns true if both checks test the same thing in the same way, so that the last result stays
  * valid. Uses only reload->before and reload->after. */
 bool conf_change_is_same_check(const struct conf_reload *reload, unsigned before, unsigned after);
+/* Also returns true for an edited holder_only check, whose failure no standby can test again. */
+bool conf_change_keeps_result(const struct conf_reload *reload, unsigned before, unsigned after);
 
 /* Returns 0 if a running daemon may apply the change, or -1 with the reason in `error`. */
 int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *error);

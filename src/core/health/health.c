@@ -204,6 +204,10 @@ void health_recheck(struct core *core, uint8_t check)
 
 static unsigned rise_of(const struct core *core, uint8_t check)
 {
+    /* The failure was that of an earlier run of the service [SPEC R165]. */
+    if (is_holder_only(core, check) &&
+        mono_before(core->health[check].since, health_runs_since(core, check)))
+        return 1;
     bool is_first = core->health[check].state == CHECK_UNKNOWN;
     return is_first && (core->config.rise_at_once & BIT(check)) != 0
                ? 1

@@ -145,7 +145,7 @@ static void test_a_failure_ends_when_the_check_passes_on_the_holder_again(void *
 
     fail_and_hand_over(core);
     take_from_leaving_peer(core);
-    report(core, true, RISE - 1);
+    report(core, false, 1);
     assert_false(is_healthy(core));
     report(core, true, 1);
     assert_true(is_healthy(core));
@@ -158,7 +158,10 @@ static void test_an_undrain_does_not_hide_a_failure_on_the_holder(void **state)
     hold(core);
     report(core, false, FALL);
     undrain(core, UINT64_MAX);
+    report(core, true, RISE - 1);
     assert_false(is_healthy(core));
+    report(core, true, 1);
+    assert_true(is_healthy(core));
 }
 
 static void test_failures_before_a_planned_move_do_not_count_after_it(void **state)

@@ -51,10 +51,12 @@ static uint64_t absence_ns(const struct discovery *discovery, const struct disco
 static uint64_t mean_spacing_ns(const struct discovery *discovery)
 {
     uint64_t slow_ns = TEST_SPACING_MAX_NS;
-    for (int i = 0; i < discovery->peer_count; i++)
-        if (is_missing(discovery, &discovery->peers[i]))
-            slow_ns =
-                span_min(slow_ns, absence_ns(discovery, &discovery->peers[i]) / TESTS_PER_ABSENCE);
+    for (int i = 0; i < discovery->peer_count; i++) {
+        const struct discovery_peer *peer = &discovery->peers[i];
+        const uint64_t absent_ns = peer->tests_left > 0 ? 0 : absence_ns(discovery, peer);
+        if (is_missing(discovery, peer))
+            slow_ns = span_min(slow_ns, absent_ns / TESTS_PER_ABSENCE);
+    }
     return span_max(slow_ns, (discovery->peer_count + 1U) * TEST_PER_NODE_NS);
 }
 

@@ -6,7 +6,12 @@
 static bool is_suppressed(struct vrrp_state *state, const struct vrrp_facts *facts, struct mono now)
 {
     if (facts->is_foreign && !facts->holds && state->reported != CONF_NOTIFY_MASTER) {
-        *state = (struct vrrp_state){.vip = state->vip, .was_foreign = true};
+        /* keepalived calls the scripts too, so they need the state again afterwards. But the host
+         * that answers may just be a holder that this node has yet to hear. */
+        *state = (struct vrrp_state){.vip = state->vip,
+                                     .reported =
+                                         facts->is_elsewhere ? state->reported : CONF_NOTIFY_NONE,
+                                     .was_foreign = true};
         return true;
     }
     if (state->was_foreign && facts->has_stop)
@@ -127,6 +132,8 @@ static struct vrrp_facts gather_facts(const struct engine *engine, uint8_t vip)
         .is_faulty = view.state == VIP_FAULT,
         .is_foreign = core_view_occupied(engine->core, vip) != 0 ||
                       (view.state == VIP_FAULT && (view.in_conflict || view.error == 0)),
+        .is_elsewhere = core_view_occupied(engine->core, vip) == 0 &&
+                        !mono_before(engine->now, engine->requests.migration_ends),
     };
     add_health(engine, vip, &ret);
     for (uint8_t i = 0; i < section->notify_count; i++)

@@ -16,6 +16,7 @@ struct vrrp_facts {
     bool is_undecided; /* the daemon is starting or stopping, or a check has no result yet */
     bool is_faulty;    /* a check without a weight has failed, or an interface is down */
     bool is_foreign;   /* another program has the address, on this host or another */
+    bool is_elsewhere; /* no node of the cluster has that address, and no migration is under way */
     bool has_stop;     /* a STOP script is configured, so keepalived probably had one too */
 };
 

@@ -62,6 +62,19 @@ static void test_without_a_stop_script_nothing_waits(void **unused)
     assert_string_equal(told(&state, (struct vrrp_facts){.holds = true}, 2), "M");
 }
 
+static void test_a_holder_that_is_met_before_it_is_heard_repeats_no_call(void **unused)
+{
+    struct vrrp_facts unheard = FOREIGN;
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    unheard.is_elsewhere = true;
+    assert_string_equal(told(&state, STANDBY, 1), "B");
+    assert_string_equal(told(&state, unheard, 2), "");
+    assert_string_equal(told(&state, STANDBY, 30), "");
+    assert_string_equal(told(&state, STANDBY, 60000), "");
+}
+
 static void test_a_node_that_may_not_hold_the_vip_is_told_nothing(void **unused)
 {
     const struct vrrp_facts excluded = {.is_excluded = true};
@@ -120,6 +133,7 @@ int main(void)
         cmocka_unit_test(test_each_state_is_told_once_and_a_fault_ends_in_backup),
         cmocka_unit_test(test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended),
         cmocka_unit_test(test_without_a_stop_script_nothing_waits),
+        cmocka_unit_test(test_a_holder_that_is_met_before_it_is_heard_repeats_no_call),
         cmocka_unit_test(test_a_node_that_may_not_hold_the_vip_is_told_nothing),
         cmocka_unit_test(test_each_vip_has_its_own_sections),
         cmocka_unit_test(test_mistakes_are_named),

@@ -389,12 +389,8 @@ def test_a_checker_that_stands_still_is_named_and_replaced(make_cluster):
 def test_a_rare_check_recovers_at_once_after_a_stall_of_the_checker(make_cluster):
     cluster = make_cluster(2, check={"fit": flag_check(exec=["/bin/true"], interval="10m", rise=2)})
     cluster.start().settle("n1")
-    stalled = [cluster["n1"].pids()[0], checker_pid(cluster["n1"])]
-    for pid in stalled:
-        os.kill(pid, signal.SIGSTOP)
-    cluster.wait_holder("n2")
-    for pid in reversed(stalled):
-        os.kill(pid, signal.SIGCONT)
+    with cluster["n1"].stalled_checker():
+        cluster.wait_holder("n2")
     cluster.settle("n1")
 
 

@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: MIT
 """A check with `holder_only`. Its service is a file: the check passes on a node while the node has
 the file `up`, and counts its runs in `runs`. test_service_under_systemd.py has a real one."""
-import os
-import signal
-
 import pytest
 
 from lab import config, earlier, timing
@@ -208,12 +205,8 @@ def test_a_stalled_checker_makes_the_node_unhealthy_only_while_it_stalls(make_cl
     pair = Pair(make_cluster)
     cluster = pair.start()
     pair.serve("n2")
-    stalled = [cluster["n1"].pids()[0], cluster["n1"].pid_of("checker")]
-    for pid in stalled:
-        os.kill(pid, signal.SIGSTOP)
-    cluster.wait_holder("n2")
-    for pid in reversed(stalled):
-        os.kill(pid, signal.SIGCONT)
+    with cluster["n1"].stalled_checker():
+        cluster.wait_holder("n2")
     cluster.settle("n1")
     pair.wait_level("ok")
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The daemons under test: vipgossipd, and keepalived beside it with the same verbs."""
+import contextlib
 import json
 import os
 import pathlib
@@ -170,6 +171,16 @@ class Vipgossip(Daemon):
     def pid_of(self, name):
         """The child vipgossip-NAME, or None."""
         return memory.named(self.pids(), name)
+
+    @contextlib.contextmanager
+    def stalled_checker(self):
+        """Stops the checker, and the parent that would replace it, as a host that thrashes does."""
+        pids = [self.pids()[0], self.pid_of("checker")]
+        for pid in pids:
+            os.kill(pid, signal.SIGSTOP)
+        yield
+        for pid in reversed(pids):
+            os.kill(pid, signal.SIGCONT)
 
     def keeper_pid(self):
         return self.pid_of("keeper")

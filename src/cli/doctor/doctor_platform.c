@@ -83,13 +83,25 @@ static void advise(const struct doctor *doctor, const struct cloud *cloud, struc
             cloud->command);
 }
 
+/* Returns whether a hook or a notify script runs when this node becomes a holder. */
+static bool runs_program_at_takeover(const struct conf *conf)
+{
+    for (unsigned i = 0; i < conf->notify_count; i++) {
+        const uint8_t when = conf->notifies[i].when;
+
+        if (when == CONF_NOTIFY_MASTER || when == CONF_NOTIFY_ANY || when == CONF_NOTIFY_GROUP)
+            return true;
+    }
+    return conf->hook.count > 0;
+}
+
 static void say_cloud(const struct doctor *doctor, const struct cloud *cloud,
                       struct doctor_line *line)
 {
-    if (cloud->method != METHOD_ALLOW && doctor->conf.hook.count > 0) {
+    if (cloud->method != METHOD_ALLOW && runs_program_at_takeover(&doctor->conf)) {
         doctor_say(line, DOCTOR_OK,
-                   "this host runs on %s, and a hook is configured to move the addresses",
-                   cloud->name);
+                   "this host runs on %s, and a %s is configured, which has to move the addresses",
+                   cloud->name, doctor->conf.hook.count > 0 ? "hook" : "notify script");
     } else if (cloud->method != METHOD_ALLOW) {
         doctor_say(line, DOCTOR_WARN,
                    "this host runs on %s, where only an API call can move an address", cloud->name);

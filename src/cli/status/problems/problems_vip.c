@@ -533,7 +533,8 @@ static void judge_reach(const struct view *view, const struct snapshot_vip *vip)
         view,
         "if clients still reach the VIP, check the interface and VLAN of %s. If not, check those "
         "of %s, and allow the VIP on every node's port (port security, allowed-address-pairs; "
-        "in a cloud, a hook or no source/destination check). A routed VIP needs interface = \"lo\"",
+        "in a cloud, a hook or no source/destination check). If a router routes the VIP, set "
+        "interface = \"lo\"",
         problems_join_names(unverified).text, holder);
     problems_refer(view, "; otherwise ", holder, "");
 }

@@ -18,6 +18,10 @@ endfunction()
 function(vg_test_options TARGET)
   target_link_libraries(${TARGET} PRIVATE PkgConfig::CMOCKA)
   target_compile_definitions(${TARGET} PRIVATE _GNU_SOURCE VG_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+  # cmocka 2 deprecates assert_in_range(), but cmocka 1.1 lacks its replacements.
+  if(CMOCKA_VERSION VERSION_GREATER_EQUAL 2)
+    target_compile_definitions(${TARGET} PRIVATE CMOCKA_DISABLE_DEPRECATION_WARNINGS)
+  endif()
   # cmocka's own macros cast qualifiers and pointers away.
   target_compile_options(${TARGET} PRIVATE -Wno-cast-qual)
   vg_compile_quickly(${TARGET})

@@ -286,7 +286,7 @@ static void a_configuration_counts_only_between_the_holders(void **state)
     assert_true(journal.tallies[DUAL_UNNAMED].total_ns > MS(60000));
 }
 
-static void stop(uint8_t node)
+static void stop_node(uint8_t node)
 {
     judge_stops(&judge, node);
     cluster_stop(cluster, node);
@@ -300,8 +300,8 @@ static void a_shorter_lease_excuses_a_change_of_voters_that_cannot_end(void **st
     (void)state;
     begin(VIP_QUORUM);
     hides = false;
-    stop(C);
-    stop(B);
+    stop_node(C);
+    stop_node(B);
     configure(A, B);
     struct cluster_file file = *cluster_file(cluster, A);
     file.lease_ns = 3 * T_NS;
@@ -312,7 +312,7 @@ static void a_shorter_lease_excuses_a_change_of_voters_that_cannot_end(void **st
     assert_int_equal(judge.broken, RULE_NONE);
     assert_true(journal.tallies[DUAL_NONE + (unsigned)EXCUSE_LEASE_DIFFERS].total_ns > MS(50000));
 
-    stop(B);
+    stop_node(B);
     cluster_write_file(cluster, B, cluster_file(cluster, A));
     start(B);
     run(15000);
@@ -327,7 +327,7 @@ static void begin_without_c(void)
     hides = false;
     configure(A, B);
     configure(B, A);
-    stop(C);
+    stop_node(C);
     run(15000);
 }
 

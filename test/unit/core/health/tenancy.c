@@ -16,9 +16,9 @@ static void test_an_address_follows_the_ready_containers(void **state)
         expect(world, START_NS, ON(2));
         run(world, 3, OLD);
         expect(world, SETTLE_NS, ON(2));
-        stop(world, 2);
+        stop_container(world, 2);
         expect(world, MOVE_NS, ON(3));
-        stop(world, 3);
+        stop_container(world, 3);
         expect(world, MOVE_NS, NOBODY);
     }
 }
@@ -83,7 +83,7 @@ static void test_an_address_is_probed_whenever_it_comes_into_use(void **state)
     (void)state;
     run(world, 1, OLD);
     expect(world, START_NS, ON(1));
-    stop(world, 1);
+    stop_container(world, 1);
     expect(world, SETTLE_NS, NOBODY);
     cluster_foreign_answer(world->cluster, true);
     run(world, 1, OLD);
@@ -91,7 +91,7 @@ static void test_an_address_is_probed_whenever_it_comes_into_use(void **state)
     cluster_view_vip(world->cluster, 1, 0, &view);
     assert_int_equal(view.state, VIP_FAULT);
     assert_int_not_equal(world->conflicts, 0);
-    stop(world, 1);
+    stop_container(world, 1);
     expect(world, 2 * NS_PER_S, NOBODY);
     cluster_view_vip(world->cluster, 1, 0, &view);
     assert_int_equal(view.state, VIP_STANDBY);
@@ -105,7 +105,7 @@ static void test_replicas_that_start_together_give_one_holder(void **state)
         struct world *world = start((struct cluster_config){0});
         run(world, 3, OLD);
         expect(world, START_NS, ON(3));
-        stop(world, 3);
+        stop_container(world, 3);
         expect(world, pause_ns, NOBODY);
         run(world, 2, OLD);
         run(world, 1, OLD);
@@ -125,7 +125,7 @@ static void test_the_incumbent_keeps_the_address_until_its_last_container_stops(
         assert_int_equal(core_view_standbys(cluster_core(world->cluster, 3), 0).ready, NOBODY);
         report(world, 2, tenant(NEW, false)); /* a rolling update, with a slow start */
         expect(world, MOVE_NS, ON(3));
-        stop(world, 3);
+        stop_container(world, 3);
         expect(world, SETTLE_NS, ON(0));
         run(world, 2, NEW);
         expect(world, START_NS, ON(2));
@@ -133,7 +133,7 @@ static void test_the_incumbent_keeps_the_address_until_its_last_container_stops(
         expect(world, SETTLE_NS, ON(2));
         cluster_crash(world->cluster, 2);
         expect(world, 5 * T_NS, ON(3));
-        stop(world, 3);
+        stop_container(world, 3);
         expect(world, MOVE_NS, ON(0));
         expect(world, RETURN_NS + SETTLE_NS, ON(0));
         run(world, 3, NEW);
@@ -203,7 +203,7 @@ static void test_a_stopping_container_keeps_the_address_for_lack_of_another(void
     expect(world, START_NS, ON(1));
     report(world, 1, stopping);
     expect(world, SETTLE_NS, ON(1));
-    stop(world, 1);
+    stop_container(world, 1);
     expect(world, MOVE_NS, NOBODY);
 }
 
@@ -270,7 +270,7 @@ static void test_an_incumbent_keeps_its_address_through_one_kernel_error(void **
     run(world, 1, OLD);
     expect(world, SETTLE_NS, ON(0));
     cluster_refuse(world->cluster, 2, EPERM);
-    stop(world, 0);
+    stop_container(world, 0);
     for (unsigned steps = 0; view.state != VIP_FAULT && !view.may_be_in_kernel; steps++) {
         assert_in_range(steps, 0, START_NS / (10 * NS_PER_US));
         cluster_run(world->cluster, 10 * NS_PER_US);
@@ -292,13 +292,13 @@ static void test_an_incumbent_that_returns_gets_its_address_back(void **state)
         run(world, 0, OLD);
         run(world, 1, OLD);
         for (uint8_t node = 3; node >= 2; node--) {
-            stop(world, 3);
+            stop_container(world, 3);
             expect(world, SETTLE_NS, ON(0));
             run(world, node, NEW);
             expect(world, START_NS, ON(node));
             expect(world, SETTLE_NS, ON(node));
         }
-        stop(world, 2);
+        stop_container(world, 2);
         expect(world, SETTLE_NS, ON(0));
         both.services[both.count++] = NEW; /* it returns to the node of the stand-in */
         report(world, 0, both);
@@ -319,10 +319,10 @@ static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_
     run(world, 1, MIDDLE);
     run(world, 2, OLD);
     expect(world, START_NS, ON(2));
-    stop(world, 2);
+    stop_container(world, 2);
     expect(world, MOVE_NS, ON(1));
-    stop(world, 0);
-    stop(world, 1);
+    stop_container(world, 0);
+    stop_container(world, 1);
     expect(world, RETURN_NS + SETTLE_NS, NOBODY);
     as_old.created_s = tenant(OLD, true).created_s;
     run(world, 0, OLD);
@@ -342,7 +342,7 @@ static void test_a_holder_whose_service_changes_yields_to_the_incumbents_standby
     expect(world, MOVE_NS, ON(3));
     both.services[both.count++] = NEW; /* the checker has yet to put the incumbent first */
     report(world, 0, both);
-    stop(world, 3);
+    stop_container(world, 3);
     expect(world, SETTLE_NS, NOBODY);
     assert_int_equal(core_view_tenancy(cluster_core(world->cluster, 0), 0).incumbent, NEW);
     run(world, 0, NEW);
@@ -366,7 +366,7 @@ static void test_32_services_fit_into_a_record_or_degrade_to_a_plain_election(vo
             run(world, 0, OLD);
             expect(world, SETTLE_NS, ON(1));
         }
-        stop(world, 1);
+        stop_container(world, 1);
         expect(world, 4 * MOVE_NS, ON(2));
     }
 }
@@ -381,7 +381,7 @@ static void change_a_container(struct world *world)
 {
     const uint8_t node = (uint8_t)draw(world, NODES);
     if (draw(world, 3) == 0) {
-        stop(world, node);
+        stop_container(world, node);
     } else {
         const uint32_t service = NEW + draw(world, 3);
         const uint32_t kind = draw(world, 5);
@@ -535,7 +535,7 @@ static void test_a_stand_in_that_has_made_way_is_not_remembered(void **state)
     cluster_crash(world->cluster, 1);
     expect(world, SETTLE_NS, ON(0));
     cluster_start(world->cluster, 1); /* it remembers nothing */
-    stop(world, 1);
+    stop_container(world, 1);
     expect(world, SETTLE_NS, ON(0));
     run(world, 0, NEW);
     expect(world, SETTLE_NS, ON(0));

@@ -76,7 +76,7 @@ static void test_a_refusing_container_is_the_last_resort(void **state)
     expect(world, START_NS, ON(1));
     report(world, 1, (struct tenants){.is_stopping = true});
     expect(world, SETTLE_NS, ON(1));
-    stop(world, 1);
+    stop_container(world, 1);
     expect(world, START_NS, ON(0));
     report(world, 2, degraded(OLD));
     expect(world, START_NS, ON(2));

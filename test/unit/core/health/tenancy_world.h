@@ -112,7 +112,7 @@ static inline void run(struct world *world, uint8_t node, uint32_t service)
     report(world, node, tenant(service, true));
 }
 
-static inline void stop(struct world *world, uint8_t node)
+static inline void stop_container(struct world *world, uint8_t node)
 {
     report(world, node, (struct tenants){0});
 }

@@ -84,7 +84,7 @@ static struct run start(const struct place *place)
 }
 
 /* As the engine ends. */
-static void stop(struct run *run)
+static void stop_process(struct run *run)
 {
     struct launch_end end;
 
@@ -117,7 +117,7 @@ static void write_run(const struct place *place, unsigned first, unsigned last)
 
     for (unsigned n = first; n <= last; n++)
         tell(&run, n);
-    stop(&run);
+    stop_process(&run);
 }
 
 static void assert_recalled(const struct place *place, const int *numbers, size_t count)
@@ -128,7 +128,7 @@ static void assert_recalled(const struct place *place, const int *numbers, size_
     for (size_t i = 0; i < count; i++)
         assert_int_equal(hear(&run), numbers[i]);
     assert_int_equal(hear(&run), -1);
-    stop(&run);
+    stop_process(&run);
 }
 
 static void test_events_outlive_the_daemon_in_their_order(void **state)
@@ -168,7 +168,7 @@ static void test_an_engine_that_dies_unread_loses_nothing(void **state)
         assert_int_equal(ioctl(run.fd, SIOCOUTQ, &unread), 0);
     tell(&run, 5); /* while it writes, or rests */
     tell(&run, 6);
-    stop(&run);
+    stop_process(&run);
     assert_recalled(place, all, 6);
 }
 
@@ -190,8 +190,8 @@ static void test_the_next_run_waits_until_the_last_one_is_written(void **state)
     }
     assert_int_not_equal(unread, 0);
     tell(&former, 2);
-    stop(&former);
-    stop(&next);
+    stop_process(&former);
+    stop_process(&next);
     assert_recalled(place, all, 3);
 }
 
@@ -238,7 +238,7 @@ static void test_what_is_no_event_is_not_kept(void **state)
     assert_int_equal(
         ipc_send(run.fd, &(struct ipc_event){IPC_STATE_EVENT, 5, "\xdd\xff\xff\xff\xff"}), 0);
     tell(&run, 8);
-    stop(&run);
+    stop_process(&run);
     assert_recalled(place, one, 1);
 }
 
@@ -252,7 +252,7 @@ static void test_without_a_file_events_are_dropped(void **state)
     tell(&run, 1);
     assert_int_equal(shutdown(run.fd, SHUT_WR), 0);
     assert_int_equal(hear(&run), -1);
-    stop(&run);
+    stop_process(&run);
 }
 
 /* The limit makes the disk full for this file. */

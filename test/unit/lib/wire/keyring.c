@@ -275,8 +275,8 @@ static void test_every_bit_of_a_mac_and_of_what_it_covers_counts(void **state)
     struct keyring a;
     struct keyring b;
     struct keyring_mac mac;
-    uint8_t bytes[20] = "header and the items";
-    const struct keyring_span parts[2] = {{bytes, 7}, {bytes + 7, 13}};
+    uint8_t bytes[] = "header and the items";
+    const struct keyring_span parts[2] = {{bytes, 7}, {bytes + 7, sizeof(bytes) - 7}};
     fill_keys(keys);
     init(&a, 0, (const uint8_t(*)[KEY_BYTES])keys, 1);
     init(&b, 1, (const uint8_t(*)[KEY_BYTES])keys, 1);

@@ -114,7 +114,7 @@ def blocked_port(cluster, person):
 def port_security(cluster, person):
     cluster.net.rules += [f"arp saddr ip {VIP} drop", f"ip daddr {VIP} drop"]
     cluster.net.apply()
-    person.hands["allow the address on every"] = cluster.net.heal
+    person.hands["allow the VIP on every"] = cluster.net.heal
 
 
 def unreachable_by_sysctl(cluster, _person):

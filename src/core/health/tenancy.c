@@ -305,7 +305,7 @@ static void step_vip(struct core *core, uint8_t vip)
         tenancy->is_held = arbiter->state == VIP_HOLDING;
         return; /* a second holder is resolved as any split brain is */
     }
-    tenancy_compose(core, vip, own); /* before any return: readiness reads its shortfall */
+    tenancy_compose(core, vip, own);
     /* A successor may report its service before this node has missed the holder. Every node must
      * see the incumbent vanish, or it would block that service's return [SPEC R138]. */
     if (!holds && is_held_for(core, vip, tenancy->incumbent)) {

@@ -225,8 +225,8 @@ static void compose_vip(struct core *core, uint8_t vip)
     bool in_swarm = group.is_drained_in_swarm && !health_swarm_drains(core);
     struct arbiter *arbiter = &core->arbiters[vip];
     const uint8_t priority = dissent_priority(core, vip, group.priority);
-    arbiter->readiness = readiness(core, vip, &group);
-    core->draft.vips[vip] = (struct record_vip){
+    struct record_vip *entry = &core->draft.vips[vip];
+    *entry = (struct record_vip){
         .vip = config->id,
         .addresses = config->addresses,
         .lease_ms = (uint32_t)(lease_wanted(core, vip) / NS_PER_MS),
@@ -234,7 +234,7 @@ static void compose_vip(struct core *core, uint8_t vip)
         .priority = priority,
         .unhealthy = group.is_healthy ? 0 : 1,
         .drained = group.is_drained || in_swarm ? 1 : 0,
-        .ready = (uint8_t)arbiter->readiness.ready,
+        .ready = entry->ready,
         .state = (uint8_t)own_state(core, vip),
         .elects = arbiter->elected == NODE_NONE ? ID_NONE : core->config.nodes[arbiter->elected].id,
         .released_to = successor(core, vip),
@@ -243,8 +243,11 @@ static void compose_vip(struct core *core, uint8_t vip)
         .take = take_record_field(core, vip),
         .contact = reach_contact(core, vip)};
     if (own_is_isolated(core, vip))
-        core->draft.vips[vip].contact.flags |= CONTACT_ISOLATED;
-    tenancy_compose(core, vip, &core->draft.vips[vip]);
+        entry->contact.flags |= CONTACT_ISOLATED;
+    tenancy_compose(core, vip, entry);
+    /* Readiness comes last, because it ranks this entry against those of the peers. */
+    arbiter->readiness = readiness(core, vip, &group);
+    entry->ready = (uint8_t)arbiter->readiness.ready;
 }
 
 /* Might another node need to take the VIP from this one? A pool address can go only where a

@@ -46,6 +46,23 @@ static void test_the_container_with_more_ports_wins_at_once(void **state)
     }
 }
 
+static void test_a_better_container_wins_as_soon_as_its_node_is_undrained(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        struct world *world =
+            start((struct cluster_config){.configure = never_preempt, .seed = seed});
+        cluster_drain_vips(world->cluster, 1, 1);
+        report(world, 0, falling_short(NEW, 1));
+        run(world, 1, NEW);
+        expect(world, SETTLE_NS, ON(0));
+        cluster_drain_vips(world->cluster, 1, 0);
+        assert_int_equal(core_record(cluster_core(world->cluster, 1))->vips[0].elects,
+                         core_record(cluster_core(world->cluster, 1))->node);
+        expect(world, T_NS, ON(1));
+    }
+}
+
 static void stay(void *arg, uint8_t self, struct core_config *config)
 {
     configure(arg, self, config);
@@ -156,6 +173,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_container_with_more_ports_wins_at_once),
+        cmocka_unit_test(test_a_better_container_wins_as_soon_as_its_node_is_undrained),
         cmocka_unit_test(test_a_take_does_not_keep_the_address_from_a_better_container),
         cmocka_unit_test(test_a_refusing_container_is_the_last_resort),
         cmocka_unit_test(test_the_address_of_a_stopping_container_is_in_use_until_it_exits),

@@ -185,7 +185,7 @@ UNITS = QUORUM_UNITS | {
         "a late claim waits for the back-off": {"core/holding/claim.c": [(
             "!would_repeat_release(core, vip)", "(!would_repeat_release(core, vip) && false)")]},
         "a back-off holds back a failover": {"core/holding/claim.c": [(
-            "<= missed->tier;", "<= TIER_DRAINED;")]},
+            "& ~missed->motives) == 0;", "& 0U) == 0;")]},
         "a restarted successor is blamed for its earlier claim": {"core/holding/claim.c": [(
             "incarnation == core->members[arbiter->refused].record.incarnation",
             "incarnation != 0")]},

@@ -9,6 +9,7 @@
 #include "election/election.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
+#include "holding/own.h"
 #include "holding/split_brain.h"
 #include "holding/start.h"
 #include "holding/vip.h"
@@ -354,7 +355,7 @@ static bool would_repeat_release(const struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     const struct release *missed = &arbiter->missed_release;
     return missed->incarnation == core->members[arbiter->refused].record.incarnation &&
-           election_tier(core, vip, core->config.self) <= missed->tier;
+           (own_motives(core, vip) & ~missed->motives) == 0;
 }
 
 /* Ends the back-off for a successor that had failed to take the VIP, once it holds the VIP, or
@@ -364,15 +365,17 @@ void claim_end_backoff(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->refused == NODE_NONE || !members_is_live(core, arbiter->refused))
         return;
-    if (election_tier(core, vip, core->config.self) == TIER_HEALTHY)
-        arbiter->missed_release.tier = TIER_HEALTHY; /* the next failure is a new one */
+    arbiter->missed_release.motives &= own_motives(core, vip); /* the next failure is a new one */
     const struct record_vip *entry = members_entry(core, arbiter->refused, vip);
     if (entry != NULL && entry->state == VIP_HOLDING) {
         arbiter->refused = NODE_NONE;
         arbiter->refused_count = 0;
-    } else if (entry_claims_or_holds(entry) && arbiter->state == VIP_HOLDING &&
-               !would_repeat_release(core, vip)) {
-        arbiter->refused = NODE_NONE;
+    } else if (entry_claims_or_holds(entry) && arbiter->state == VIP_HOLDING) {
+        /* The successor waits for any node that is releasing the VIP [SPEC R61]. */
+        if (members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_RELEASING))) != 0)
+            arbiter->missed_release.incarnation = 0;
+        else if (!would_repeat_release(core, vip))
+            arbiter->refused = NODE_NONE;
     }
 }
 
@@ -394,8 +397,8 @@ static struct release release_to_remember(const struct arbiter *arbiter)
     struct release ret = arbiter->last_release;
     const bool is_first =
         arbiter->refused_count == 0 || arbiter->missed_release.incarnation != ret.incarnation;
-    if (is_first && ret.tier == TIER_UNHEALTHY)
-        ret.tier = TIER_HEALTHY;
+    if (is_first)
+        ret.motives &= ~MOTIVE_UNHEALTHY;
     return ret;
 }
 
@@ -419,7 +422,8 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
         arbiter->refused = successor;
         arbiter->missed_release = release_to_remember(arbiter);
         arbiter->refused_count++;
-        const uint32_t free_attempts = arbiter->last_release.tier == TIER_UNHEALTHY ? 1 : 0;
+        const uint32_t free_attempts =
+            (arbiter->last_release.motives & MOTIVE_UNHEALTHY) != 0 ? 1 : 0;
         arbiter->refused_until =
             mono_add(core->now, timing_backoff(arbiter->refused_count - free_attempts));
         arbiter->released_to = NODE_NONE;

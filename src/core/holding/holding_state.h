@@ -43,10 +43,14 @@ struct readiness {
     bool is_able;       /* at most a preference holds this node back */
 };
 
+/* Why a node wants to give a VIP up. Both may apply, whereas a tier shows only the drain. */
+#define MOTIVE_UNHEALTHY 1U
+#define MOTIVE_DRAINED   2U
+
 /* The circumstances of a release to a successor [SPEC R65]. */
 struct release {
-    uint64_t incarnation; /* the successor's, if it had claimed the VIP; else 0 */
-    uint8_t tier;         /* this node's */
+    uint64_t incarnation; /* the successor's, if its claim waited only for this node; else 0 */
+    unsigned motives;     /* this node's */
     bool is_contested;    /* a third node has claimed the VIP meanwhile */
 };
 

@@ -10,6 +10,8 @@ void own_compose(struct core *core);
 uint64_t own_held_vips(const struct core *core);
 /* Is this node unable to send heartbeats, so that a peer will take over? [SPEC R64] */
 bool own_cannot_send(const struct core *core);
+/* Returns the MOTIVE_* bits that apply to this node and the VIP. */
+unsigned own_motives(const struct core *core, uint8_t vip);
 bool own_is_candidate(const struct core *core, uint8_t vip);
 /* Returns until when an unhealthy node waits for a peer that has started and has no check results
  * yet, because that peer may be about to outrank it. */

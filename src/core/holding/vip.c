@@ -10,7 +10,6 @@
 #include "common/array.h"
 #include "common/sole.h"
 #include "core/view.h"
-#include "election/election.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
 #include "membership/members.h"
@@ -268,7 +267,7 @@ void vip_release(struct core *core, uint8_t vip, uint8_t to, enum reason reason)
     const bool is_claimed = to != NODE_NONE && entry_claims_or_holds(members_entry(core, to, vip));
     core->arbiters[vip].last_release =
         (struct release){.incarnation = is_claimed ? core->members[to].record.incarnation : 0,
-                         .tier = election_tier(core, vip, core->config.self)};
+                         .motives = own_motives(core, vip)};
     core->arbiters[vip].released_to = to;
     vip_publish_release(core, vip, to);
     preserve_release(core, vip, reason);

@@ -565,9 +565,8 @@ static void test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted(v
     free(core);
 }
 
-static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **unused)
+static struct core *holder_with_a_check(bool is_drained)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.check_count = 1;
     config.first_result_ns = NS_PER_S;
@@ -575,6 +574,12 @@ static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **unus
     struct core *core = serve_core(&config);
     core->health[0].state = CHECK_OK;
     hold(core);
+    step(core, 0, (struct event){.type = EVENT_DRAIN, .drain = {.all = is_drained}});
+    return core;
+}
+
+static void expect_two_attempts(struct core *core)
+{
     step(core, 1000, (struct event){.type = EVENT_CHECK, .check.passed = false});
     for (uint64_t attempt = 1; attempt <= 2; attempt++) {
         hand_over(core, attempt);
@@ -587,6 +592,45 @@ static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **unus
     hear(core, 1, &successor);
     let_election_settle(core);
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    free(core);
+}
+
+static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **unused)
+{
+    (void)unused;
+    expect_two_attempts(holder_with_a_check(false));
+    expect_two_attempts(holder_with_a_check(true));
+}
+
+static void test_a_back_off_ends_when_the_service_of_a_drained_holder_fails(void **unused)
+{
+    (void)unused;
+    struct core *core = holder_with_a_check(true);
+    hand_over(core, 1);
+    tick(core, DETECTION_NS);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    step(core, 1000, (struct event){.type = EVENT_CHECK, .check.passed = false});
+    hand_over(core, 2);
+    free(core);
+}
+
+static void test_a_back_off_ends_when_a_third_node_has_finished_its_release(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    hold(core);
+    hand_over(core, 1);
+    tick(core, DETECTION_NS);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    struct record third = record_of(2, 1, VIP_RELEASING);
+    third.vips[0].ready = VIP_READY_NO;
+    hear(core, 2, &third);
+    let_election_settle(core);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    third.seq++;
+    third.vips[0].state = VIP_STANDBY;
+    hear(core, 2, &third);
+    hand_over(core, 2);
     free(core);
 }
 
@@ -634,6 +678,8 @@ int main(void)
         cmocka_unit_test(test_a_back_off_ends_once_for_each_drain_of_the_holder),
         cmocka_unit_test(test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted),
         cmocka_unit_test(test_an_unhealthy_holder_tries_twice_before_it_backs_off),
+        cmocka_unit_test(test_a_back_off_ends_when_the_service_of_a_drained_holder_fails),
+        cmocka_unit_test(test_a_back_off_ends_when_a_third_node_has_finished_its_release),
         cmocka_unit_test(test_a_successor_is_not_blamed_for_its_wait_for_another_claim),
     };
     return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);

@@ -83,22 +83,16 @@ static void advise(const struct doctor *doctor, const struct cloud *cloud, struc
             cloud->command);
 }
 
-/* Returns whether a hook or a notify script runs when this node becomes a holder. */
-static bool runs_program_at_takeover(const struct conf *conf)
+/* KEEPALIVED_NOTIFY stands for all VIPs, as a hook does. A notify section in a file does not. */
+static bool has_program_for_all_vips(const struct doctor *doctor)
 {
-    for (unsigned i = 0; i < conf->notify_count; i++) {
-        const uint8_t when = conf->notifies[i].when;
-
-        if (when == CONF_NOTIFY_MASTER || when == CONF_NOTIFY_ANY || when == CONF_NOTIFY_GROUP)
-            return true;
-    }
-    return conf->hook.count > 0;
+    return doctor->conf.hook.count > 0 || (doctor->file == NULL && doctor->conf.notify_count > 0);
 }
 
 static void say_cloud(const struct doctor *doctor, const struct cloud *cloud,
                       struct doctor_line *line)
 {
-    if (cloud->method != METHOD_ALLOW && runs_program_at_takeover(&doctor->conf)) {
+    if (cloud->method != METHOD_ALLOW && has_program_for_all_vips(doctor)) {
         doctor_say(line, DOCTOR_OK,
                    "this host runs on %s, and a %s is configured, which has to move the addresses",
                    cloud->name, doctor->conf.hook.count > 0 ? "hook" : "notify script");

@@ -327,18 +327,17 @@ static void test_who_answers_for_a_vip_is_judged_by_who_should(void **state)
            "10.0.0.7");
 }
 
-static void test_a_notify_script_of_the_holder_can_move_a_cloud_address(void **state)
+static void test_the_script_in_keepalived_notify_can_move_a_cloud_address(void **state)
 {
     struct patient *patient = *state;
-    struct conf *conf = &patient->doctor.conf;
 
     lay(patient, "/sys/class/dmi/id/sys_vendor", "Amazon EC2\n");
-    conf->notifies[conf->notify_count++].when = CONF_NOTIFY_FAULT;
+    patient->doctor.conf.notify_count = 1;
     expect(patient, doctor_cloud, DOCTOR_WARN, "only an API call", "Set hook");
-    conf->notifies[conf->notify_count++].when = CONF_NOTIFY_MASTER;
+    patient->doctor.file = NULL;
     expect(patient, doctor_cloud, DOCTOR_OK, "a notify script is configured", "");
-    conf->notifies[1].when = CONF_NOTIFY_ANY;
-    expect(patient, doctor_cloud, DOCTOR_OK, "a notify script is configured", "");
+    patient->doctor.conf.notify_count = 0;
+    expect(patient, doctor_cloud, DOCTOR_WARN, "only an API call", "Set hook");
 }
 
 static void test_cloud_is_known_by_dmi_and_a_hook_is_the_answer_to_its_api(void **state)
@@ -514,7 +513,7 @@ int main(void)
         CHECKED(test_probe_says_no_more_than_it_can),
         CHECKED(test_who_answers_for_what_nobody_has_is_told_to_stop_that),
         CHECKED(test_who_answers_for_a_vip_is_judged_by_who_should),
-        CHECKED(test_a_notify_script_of_the_holder_can_move_a_cloud_address),
+        CHECKED(test_the_script_in_keepalived_notify_can_move_a_cloud_address),
         CHECKED(test_cloud_is_known_by_dmi_and_a_hook_is_the_answer_to_its_api),
         CHECKED(test_programs_and_sockets_of_checks_have_to_be_there),
         CHECKED(test_programs_and_sockets_are_looked_at_with_the_eyes_of_the_daemon),

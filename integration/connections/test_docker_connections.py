@@ -217,6 +217,7 @@ def test_with_0s_they_are_reset_at_the_move(served):
     change(served, {"keep_connections": "0s"})
     with contextlib.closing(Sessions(served)) as sessions:
         drain(served, "n1", "n2")
+        new_at(served, "n2")  # until the client gets the announcement, n1's NAT still serves it
         assert sessions.talk.ask() == "ConnectionResetError"
         with pytest.raises(psycopg2.OperationalError):
             sessions.cursor.execute("select 1")

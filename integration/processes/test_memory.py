@@ -78,9 +78,10 @@ def test_a_standby_that_may_not_lock_its_memory_reads_the_disk_and_takes_over(ma
 
 
 def exposed(pid):
-    """The mappings that hold something that the process might have to read from a disk."""
+    """The mappings that hold something that the process might have to read from a disk. The
+    kernel neither locks nor swaps out a droppable one, such as glibc 2.41 has for getrandom()."""
     return [area for area in memory.mappings(pid) if not area.name.startswith("[v") and (
-        (area.resident_kib > 0 and "lo" not in area.flags)
+        (area.resident_kib > 0 and {"lo", "dp"}.isdisjoint(area.flags))
         or ("ex" in area.flags and area.resident_kib < area.size_kib))]
 
 

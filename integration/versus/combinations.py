@@ -108,7 +108,7 @@ CHECKS_AND_MOVES = [
               [wait(2), after_check("n1"), break_service("n1"), wait(5), fix_service("n1"), wait(4),
                power_off("n2"), RECOVERY], "n1", check_weight=0, preempt_delay_s=6),
     Situation("weight-fails-after-recovery", "n1 has recovered. A check with a weight fails on n2.",
-              [wait(2), after_check("n1"), break_service("n1"), wait(14), fix_service("n1"),
+              [wait(2), after_check("n1"), break_service("n1"), wait(13.5), fix_service("n1"),
                wait(3), after_check("n2"), break_service("n2"), wait(12)], "n1",
               check_weight=-150, preempt_delay_s=6),
     Situation("drain-to-busy-standby", "The holder is drained. The standby's check takes 0.7 s.",

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import pwd
 import socket
 import struct
 import subprocess
@@ -72,8 +73,12 @@ def test_only_listed_commands_run_and_only_as_their_user(service):
 
 
 @pytest.mark.skipif(not os.path.exists("/bin/ping"), reason="ping is not installed")
-def test_a_check_with_a_user_can_ping(service):
-    assert service.run("nobody", "n1", "/bin/ping", "-c1", "127.0.0.1") == 0
+def test_a_check_can_ping_if_its_user_can(service):
+    """Debian 12's ping has a file capability. Debian 13's needs a sysctl, which may be unset."""
+    ping = ("/bin/ping", "-c1", "127.0.0.1")
+    direct = subprocess.run(ping, user="nobody", group=pwd.getpwnam("nobody").pw_gid,
+                            extra_groups=[], timeout=20, check=False)
+    assert service.run("nobody", "n1", *ping) == direct.returncode
 
 
 def test_notify_any_takes_a_state_and_a_priority_and_nothing_else(service):

@@ -3,8 +3,10 @@
 import contextlib
 import ctypes
 import errno
+import mmap
 import os
 import re
+import tempfile
 from typing import NamedTuple
 
 HEAD = re.compile(r"([0-9a-f]+)-([0-9a-f]+) (\S+) \S+ \S+ \S+ *(.*)")
@@ -76,6 +78,19 @@ def major_faults(pid: int) -> int:
     """How often the process has waited for a page from a disk."""
     with open(f"/proc/{pid}/stat", encoding="ascii", errors="replace") as file:
         return int(file.read().rpartition(")")[2].split()[9])
+
+
+def is_on_disk(directory: str) -> bool:
+    """Tests whether the kernel can drop the pages of a file there. The type of the file system does
+    not show that, because an overlay may be on a tmpfs."""
+    with tempfile.TemporaryFile(dir=directory, buffering=0) as file:
+        file.write(b"x" * mmap.PAGESIZE)
+        os.fsync(file.fileno())
+        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        with mmap.mmap(file.fileno(), 0) as page:
+            before = major_faults(os.getpid())
+            page.read_byte()
+            return major_faults(os.getpid()) > before
 
 
 def status(pid):

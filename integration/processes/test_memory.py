@@ -10,7 +10,7 @@ import tempfile
 
 import pytest
 
-from lab import memory, mock_pools, netns, network, paths, timing
+from lab import memory, mock_pools, network, paths, timing
 from lab.doctor import assert_line, doctor
 from lab.members import wait_listed
 
@@ -72,7 +72,7 @@ def test_a_standby_that_is_paged_out_takes_over_without_reading_the_disk(make_cl
 @pytest.mark.root("page out other processes")
 def test_a_standby_that_may_not_lock_its_memory_reads_the_disk_and_takes_over(make_cluster):
     """The control of the test above."""
-    if netns.run("stat", "-fc", "%T", "/var/tmp").strip() == "tmpfs":
+    if not memory.is_on_disk("/var/tmp"):
         pytest.skip("/var/tmp is not on a disk")
     assert faults_in_a_failover(make_cluster, 64 * KIB) > 0
 

@@ -181,6 +181,9 @@ enum vip_ready take_give_way(const struct core *core, uint8_t vip,
         return VIP_READY_YES;
     if (election_is_fitter(core, vip, core->config.self, taker))
         return VIP_READY_YES; /* the VIP would go to a third node */
+    /* A waiting service counts only where it is ready, so giving way could change the owner. */
+    if (members_entry(core, core->config.self, vip)->waiting_since != 0)
+        return VIP_READY_YES;
     /* Once the taker has the VIP, this node is a standby again, so that no failover waits. */
     return !has_vip && entry_claims_or_holds(entry) ? VIP_READY_VACANT : VIP_READY_NO;
 }

@@ -82,6 +82,35 @@ static void test_a_take_does_not_keep_the_address_from_a_better_container(void *
     expect(world, START_NS, ON(0));
 }
 
+static void spread_at_top_priority(void *arg, uint8_t self, struct core_config *config)
+{
+    configure(arg, self, config);
+    config->spread = true;
+    config->vips[0].priority = self == 1 ? 1 : UINT8_MAX;
+}
+
+/* Only the container on node 0 makes the taker's service the oldest. */
+static void test_a_take_of_an_address_that_two_services_wait_for_ends_on_the_taker(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        const enum vip_mode mode = seed % 2 == 0 ? VIP_AVAILABLE : VIP_QUORUM;
+        struct world *world = start((struct cluster_config){
+            .mode = mode, .configure = spread_at_top_priority, .seed = seed});
+        struct tenants late = tenant(OLD, true);
+        late.created_s = tenant(NEW, true).created_s;
+        run(world, 0, OLD);
+        run(world, 1, MIDDLE);
+        report(world, 2, late);
+        late.services[0] = MIDDLE;
+        late.created_s++;
+        report(world, 3, late);
+        expect(world, (seed + 1) * MOVE_NS, NOBODY);
+        cluster_take(world->cluster, 2, 1, false);
+        expect(world, START_NS, ON(2));
+    }
+}
+
 static void test_a_refusing_container_is_the_last_resort(void **state)
 {
     struct world *world = start((struct cluster_config){0});
@@ -175,6 +204,7 @@ int main(void)
         cmocka_unit_test(test_the_container_with_more_ports_wins_at_once),
         cmocka_unit_test(test_a_better_container_wins_as_soon_as_its_node_is_undrained),
         cmocka_unit_test(test_a_take_does_not_keep_the_address_from_a_better_container),
+        cmocka_unit_test(test_a_take_of_an_address_that_two_services_wait_for_ends_on_the_taker),
         cmocka_unit_test(test_a_refusing_container_is_the_last_resort),
         cmocka_unit_test(test_the_address_of_a_stopping_container_is_in_use_until_it_exits),
         cmocka_unit_test(test_beside_an_older_version_only_a_doubtful_container_yields),

@@ -78,7 +78,9 @@ def test_a_check_can_ping_if_its_user_can(service):
     ping = ("/bin/ping", "-c1", "127.0.0.1")
     direct = subprocess.run(ping, user="nobody", group=pwd.getpwnam("nobody").pw_gid,
                             extra_groups=[], timeout=20, check=False)
-    assert service.run("nobody", "n1", *ping) == direct.returncode
+    if direct.returncode != 0:
+        pytest.skip("an ordinary user cannot ping here")
+    assert service.run("nobody", "n1", *ping) == 0
 
 
 def test_notify_any_takes_a_state_and_a_priority_and_nothing_else(service):

@@ -13,6 +13,7 @@ OTHER_VIP = "10.77.0.101"
 FORGET_AFTER = "2s"
 # Without the tests of the link, two nodes would have forgotten each other in turn by then.
 LASTS_SECONDS = 8
+LINK_FRAMES = "ether type arp @nh,224,16 0x7667"  # their magic number
 
 
 @pytest.fixture
@@ -53,7 +54,7 @@ def test_a_holder_that_gets_no_heartbeats_keeps_its_standby(forget_soon, standby
 def test_a_holder_without_a_link_to_test_overhears_its_standby(forget_soon):
     cluster = forget_soon(2)
     cluster.start().settle("n1")
-    cluster.net.rules.append("ether type arp @nh,224,16 0x7667 drop")  # the magic of link frames
+    cluster.net.rules.append(f"{LINK_FRAMES} drop")
     cluster.net.apply()
     cluster.net.hosts["n1"].ns.run("nft", "-f", "-", stdin=(
         "add table inet host\n"
@@ -136,6 +137,23 @@ def test_the_last_node_forgets_peers_that_died_together_and_posts_no_reunion(mak
                        "n1 reports that it is the only node", seconds=45)
     assert b'"connected"' not in b"".join(room.bodies)
     assert [post["peer"] for post in room.posts(event="removed")] == [None]
+
+
+def test_the_last_node_forgets_a_peer_that_was_its_neighbour_before_it_joined(forget_soon):
+    """A silent neighbour would make n1 believe that it is cut off."""
+    cluster = forget_soon(3)
+    cluster.net.rules.append(f'iifname "n3" {LINK_FRAMES} drop')  # they would reveal a node
+    cluster.net.apply()
+    cluster.start("n1").wait_holder("n1")
+    cluster.net.hosts["n3"].ns.run("ping", "-c1", VIP)
+    for name in ("n2", "n3"):  # the start of n2 makes n1 read the ARP request
+        cluster.start(name)
+        cluster.wait_until(lambda: name in listed(cluster["n1"]), f"{name} joins")
+        cluster.wait_alive("n1", name)
+    for name in ("n2", "n3"):
+        cluster.net.isolate(name)
+        cluster[name].kill()
+    cluster.wait_until(lambda: len(listed(cluster["n1"])) == 1, "n1 forgets both peers")
 
 
 def test_a_standby_that_resumes_after_it_was_forgotten_takes_nothing(forget_soon):

@@ -128,6 +128,17 @@ void neighbours_forget(struct interface *interface, const uint8_t *mac)
     neighbours->count = count;
 }
 
+void neighbours_forget_cluster(const struct keeper *keeper, struct interface *interface)
+{
+    struct neighbours *neighbours = &interface->neighbours;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < neighbours->count; i++)
+        if (!neighbours_is_cluster_address(keeper, &neighbours->hosts[i].binding.address))
+            neighbours->hosts[count++] = neighbours->hosts[i];
+    neighbours->count = count;
+}
+
 void neighbours_add(const struct keeper *keeper, struct interface *interface,
                     const struct frame_binding *host)
 {

@@ -58,6 +58,8 @@ void neighbours_read(struct keeper *keeper, struct interface *interface);
 void neighbours_add(const struct keeper *keeper, struct interface *interface,
                     const struct frame_binding *host);
 void neighbours_forget(struct interface *interface, const uint8_t *mac);
+/* Forgets the hosts whose address has become that of a node or a VIP, by a join or a reload. */
+void neighbours_forget_cluster(const struct keeper *keeper, struct interface *interface);
 /* Probes silent hosts and forgets those that do not reply, because a failover would wait for them.
  * Call it only while this host is known to be receiving. */
 void neighbours_check(struct keeper *keeper, struct interface *interface);

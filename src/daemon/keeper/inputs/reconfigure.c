@@ -13,6 +13,7 @@
 #include "addresses/settle.h"
 #include "addresses/updates.h"
 #include "arp/listen.h"
+#include "arp/neighbours.h"
 #include "arp/sibling.h"
 #include "base/interfaces.h"
 #include "base/lookup.h"
@@ -191,6 +192,8 @@ static void install_tables(struct keeper *keeper, const struct new_tables *table
     keeper->placement.lost_address &= ~keeper->reload.offer->change.vips;
     keeper->placement.lost_network &= keeper->placement.lost_address;
     lookup_build(&keeper->conf, &keeper->lookup);
+    for (unsigned i = 0; i < keeper->interface_count; i++)
+        neighbours_forget_cluster(keeper, &keeper->interfaces[i]);
 }
 
 /* Reads the state of new interfaces and addresses, as at startup. */

@@ -89,7 +89,7 @@ static void send_request(struct keeper_link *link, struct ipc_message message)
     for (unsigned slot = 0; slot < KEEPER_SLOT_COUNT; slot++)
         if (slot != KEEPER_SLOT_SOLE || message.type != IPC_ADD)
             link->waiting[message.vip][slot].type = 0;
-    message.sequence = link->latest[message.vip] = ++link->sequence;
+    message.sequence = link->latest[message.vip];
     send_or_queue(link, KEEPER_SLOT_REQUEST, message);
 }
 
@@ -143,14 +143,21 @@ void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until)
     link->due.vips |= bit(vip);
     link->due.unsent &= ~bit(vip);
     keeper_link_share_deadlines(link); /* the timer must not outlast the new deadline */
+    link->latest[vip] = ++link->sequence;
+    link->removing &= ~bit(vip);
     send_request(link, (struct ipc_message){.type = IPC_ADD,
                                             .vip = vip,
                                             .epoch = link->epochs[vip],
                                             .deadline_ns = until.ns});
 }
 
+/* A repeated request keeps its sequence number. Otherwise every reply of a keeper that is slower
+ * than the repeats would be out of date, and the release would never end. */
 void keeper_link_remove(struct keeper_link *link, uint8_t vip)
 {
+    if ((link->removing & bit(vip)) == 0)
+        link->latest[vip] = ++link->sequence;
+    link->removing |= bit(vip);
     link->due.unsent &= ~bit(vip);
     send_request(link, (struct ipc_message){.type = IPC_REMOVE, .vip = vip});
 }
@@ -185,6 +192,7 @@ static void note_reply(struct keeper_link *link, const struct ipc_message *messa
     if (is_gone && message->sequence == link->latest[message->vip]) {
         link->due.vips &= ~bit(message->vip);
         link->due.unsent &= ~bit(message->vip);
+        link->removing &= ~bit(message->vip);
     }
 }
 
@@ -243,6 +251,7 @@ static void discard_removed(struct keeper_link *link, const struct conf_change *
     link->wills &= ~change->nodes;
     link->due.vips &= ~change->vips;
     link->due.unsent &= ~change->vips;
+    link->removing &= ~change->vips;
     EACH_BIT (vip, change->vips) {
         link->latest[vip] = 0;
         memset(link->waiting[vip], 0, sizeof link->waiting[vip]);

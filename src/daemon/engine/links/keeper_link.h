@@ -61,6 +61,7 @@ struct keeper_link {
     uint64_t sequence;
     uint64_t latest[VIPS_MAX];      /* the sequence number of each VIP's last request */
     uint64_t latest_sole[VIPS_MAX]; /* the same for keeper_link_set_sole() */
+    uint32_t removing;              /* VIPs whose last request is an unanswered IPC_REMOVE */
     uint32_t epochs[VIPS_MAX];      /* sent with IPC_ADD; set before keeper_link_add() */
     struct ipc_message waiting[VIPS_MAX][KEEPER_SLOT_COUNT]; /* type 0 if empty */
     struct {

@@ -152,6 +152,12 @@ static inline bool entry_has_vip(const struct record_vip *entry)
     return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
 }
 
+/* Returns true if the entry's author, whose record has `flags`, is healthy for the VIP. */
+static inline bool entry_is_healthy(const struct record_vip *entry, uint8_t flags)
+{
+    return (flags & RECORD_HEALTHY) != 0 && entry->unhealthy == 0;
+}
+
 /* Returns true if the entry has one of the contact flags. `entry` may be NULL. */
 static inline bool entry_has_contact(const struct record_vip *entry, unsigned flags)
 {

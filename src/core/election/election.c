@@ -12,8 +12,7 @@ static uint8_t tier_of(uint8_t flags, const struct record_vip *entry)
 {
     if ((flags & RECORD_DRAINED) != 0 || entry->drained != 0)
         return TIER_DRAINED;
-    bool healthy = (flags & RECORD_HEALTHY) != 0 && entry->unhealthy == 0;
-    return healthy ? TIER_HEALTHY : TIER_UNHEALTHY;
+    return entry_is_healthy(entry, flags) ? TIER_HEALTHY : TIER_UNHEALTHY;
 }
 
 uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node)

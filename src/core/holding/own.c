@@ -37,8 +37,7 @@ uint64_t own_held_vips(const struct core *core)
 
 unsigned own_motives(const struct core *core, uint8_t vip)
 {
-    const bool is_healthy =
-        (core->draft.flags & RECORD_HEALTHY) != 0 && core->draft.vips[vip].unhealthy == 0;
+    const bool is_healthy = entry_is_healthy(&core->draft.vips[vip], core->draft.flags);
     const bool is_drained = election_tier(core, vip, core->config.self) == TIER_DRAINED;
     return (is_healthy ? 0U : MOTIVE_UNHEALTHY) | (is_drained ? MOTIVE_DRAINED : 0U);
 }

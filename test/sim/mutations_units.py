@@ -181,6 +181,19 @@ UNITS = QUORUM_UNITS | {
             ": mono_add(core->now, timing_detection(core->config.interval_ns) +\n"
             "                      timing_spacing(core->config.interval_ns));")]},
     },
+    "core_claim_backlog": {
+        "a stalled node claims before it has read": {"core/holding/claim.c": [(
+            "if (claim_must_read_first(core, vip))",
+            "if (false)")]},
+        "a claim that has to read first waits for any timer": {"core/holding/arbiter.c": [(
+            "} else if (claim_must_read_first(core, vip)) {", "} else if (false) {")]},
+        "each datagram postpones a claim": {"core/holding/arbiter.c": [(
+            "mono_min(deadline, core->judged)", "mono_min(deadline, core->now)")]},
+        "a busy node claims before it has read": {"core/holding/claim.c": [(
+            "(is_timer_late(core) && other_claimants(core, vip) != 0)", "false")]},
+        "a busy node takes a VIP back before it has read": {"core/holding/claim.c": [(
+            "!is_timer_late(core) && mono_reached", "!core->has_backlog && mono_reached")]},
+    },
     "core_arbiter_handover": {
         "a late claim waits for the back-off": {"core/holding/claim.c": [(
             "!would_repeat_release(core, vip)", "(!would_repeat_release(core, vip) && false)")]},
@@ -189,11 +202,6 @@ UNITS = QUORUM_UNITS | {
         "a restarted successor is blamed for its earlier claim": {"core/holding/claim.c": [(
             "incarnation == core->members[arbiter->refused].record.incarnation",
             "incarnation != 0")]},
-        "a stalled node claims before it has read": {"core/holding/claim.c": [(
-            "if (claim_must_read_first(core, vip))",
-            "if (false)")]},
-        "a claim that has to read first waits for any timer": {"core/holding/arbiter.c": [(
-            "} else if (claim_must_read_first(core, vip)) {", "} else if (false) {")]},
         "who is releasing does not hold it": {"core/election/election.c": [(
             "members_in_states(core, vip, IN_STATE(VIP_RELEASING))", "0")]},
     },
@@ -244,7 +252,7 @@ UNITS = QUORUM_UNITS | {
                 "outcome->must_beat = true;",
                 "")]},
         "a claimant that was not run adds before it has read": {"core/holding/claim.c": [(
-            "mono_before(core->judged, core->now) ? PROBE_RUNS : PROBE_CLEAN", "PROBE_CLEAN")]},
+            "is_timer_late(core) ? PROBE_RUNS : PROBE_CLEAN", "PROBE_CLEAN")]},
     },
     "core_start": {
         "the questions of a hello come all at its beginning": {"core/holding/start.c": [(

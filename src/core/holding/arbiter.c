@@ -267,8 +267,9 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
             deadline = mono_min(deadline, arbiter->claim_next);
             deadline = earlier_if_pending(core, deadline, claim_contest_deadline(core, vip));
         } else if (claim_must_read_first(core, vip)) {
-            /* The timer fires once all queued datagrams have been read. */
-            deadline = mono_min(deadline, core->now);
+            /* The timer fires once all queued datagrams have been read. With `now`, each of them
+             * would postpone it. */
+            deadline = mono_min(deadline, core->judged);
         } else if (mono_before(core->now, arbiter->probe_next) ||
                    mono_before(core->judged, core->now)) { /* read the sockets first */
             deadline = mono_min(deadline, arbiter->probe_next);

@@ -87,6 +87,13 @@ static uint64_t probe_spacing(const struct core *core, uint8_t vip)
                                                                   : PROBE_SPACING_NS;
 }
 
+/* Has the timer expired without firing yet? It fires once the sockets are drained. Until then, a
+ * queued datagram may still reveal a holder [SPEC R31]. */
+static bool is_timer_late(const struct core *core)
+{
+    return mono_before(core->judged, core->now);
+}
+
 static enum probe step_probes(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -101,10 +108,8 @@ static enum probe step_probes(struct core *core, uint8_t vip)
     }
     if (!mono_reached(core->now, arbiter->probe_next))
         return PROBE_RUNS;
-    if (arbiter->probe_rounds == PROBE_ROUNDS) {
-        /* A queued datagram may reveal a holder, so read the sockets first [SPEC R31]. */
-        return mono_before(core->judged, core->now) ? PROBE_RUNS : PROBE_CLEAN;
-    }
+    if (arbiter->probe_rounds == PROBE_ROUNDS)
+        return is_timer_late(core) ? PROBE_RUNS : PROBE_CLEAN;
     arbiter->probe_rounds++;
     arbiter->probe_next = mono_add(core->now, probe_spacing(core, vip));
     vip_send_request(core, vip, ACTION_PROBE);
@@ -257,7 +262,9 @@ uint8_t claim_waits_for(const struct core *core, uint8_t vip)
  * quorum mode, votes prevent a second holder anyway [SPEC R31]. */
 bool claim_must_read_first(const struct core *core, uint8_t vip)
 {
-    return core->has_backlog && !lease_is_needed(core, vip);
+    if (lease_is_needed(core, vip))
+        return false;
+    return core->has_backlog || (is_timer_late(core) && other_claimants(core, vip) != 0);
 }
 
 static enum reason claim_reason(const struct core *core, uint8_t vip)
@@ -348,8 +355,9 @@ void claim_step(struct core *core, uint8_t vip)
     request_add(core, vip);
 }
 
-/* Would a release now only repeat the one that the successor missed? Not if it was merely slow to
- * claim or has restarted, nor if this node has since failed or been drained. */
+/* Would a release now only repeat the one that the successor missed? It would not if the successor
+ * was merely slow to claim, has restarted, or had to wait for a third node. A new failure or drain
+ * of this node also makes a difference. */
 static bool would_repeat_release(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -418,7 +426,7 @@ static void back_off_if_successor_failed(struct core *core, uint8_t vip)
         return;
     }
     arbiter->last_release.is_contested |= (other_claimants(core, vip) & ~BIT(successor)) != 0;
-    if (!core->has_backlog && mono_reached(core->now, claim_successor_deadline(core, vip))) {
+    if (!is_timer_late(core) && mono_reached(core->now, claim_successor_deadline(core, vip))) {
         arbiter->refused = successor;
         arbiter->missed_release = release_to_remember(arbiter);
         arbiter->refused_count++;

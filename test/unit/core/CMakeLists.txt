@@ -14,8 +14,8 @@ vg_units(
   detection/reach_contact.c detection/suspicion.c
   discovery/join.c
   health/health_holder_only.c health/swarm.c
-  holding/address.c holding/arbiter_faults.c holding/arbiter_handover.c holding/preserve.c
-  holding/preserve_plain.c holding/split_brain.c holding/start.c
+  holding/address.c holding/arbiter_faults.c holding/arbiter_handover.c holding/claim_backlog.c
+  holding/preserve.c holding/preserve_plain.c holding/split_brain.c holding/start.c
   membership/gossip.c membership/incarnation.c
   quorum/electorate.c quorum/tally.c
   LINK core_support)

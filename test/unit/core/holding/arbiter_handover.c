@@ -372,72 +372,6 @@ static void test_who_is_releasing_it_has_it_still(void **unused)
     free(core);
 }
 
-/* The node wakes from a stall. Its sockets hold the record in `other`, and after that the news
- * that the other node holds the VIP [SPEC R31]. */
-static void wake_beside_holder(struct core *core, struct record *other)
-{
-    step(core, 3 * T_NS, (struct event){.type = EVENT_BEAT});
-    other->seq++;
-    hear(core, 1, other);
-    other->seq++;
-    other->vips[0].state = VIP_HOLDING;
-    hear(core, 1, other);
-    tick(core, 1000);
-    assert_false(core->arbiters[0].adding);
-}
-
-static void test_a_stall_takes_nothing_back_from_a_successor(void **unused)
-{
-    (void)unused;
-    struct core *core = new_core();
-    hold(core);
-    struct record other = record_of(1, 1, VIP_CLAIMING);
-    other.vips[0].priority = 250;
-    hear(core, 1, &other);
-    let_election_settle(core);
-    kernel_says(core, ADDRESS_REMOVED, 0);
-    wake_beside_holder(core, &other);
-    assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
-    free(core);
-}
-
-static void test_a_stall_does_not_end_the_wait_for_another_claimant(void **unused)
-{
-    (void)unused;
-    struct core *core = new_core();
-    struct record other = record_of(1, 1, VIP_CLAIMING);
-    other.vips[0].priority = 1;
-    hear(core, 1, &other);
-    wake_beside_holder(core, &other);
-    free(core);
-}
-
-static void test_a_release_that_lay_in_the_socket_may_have_been_taken_back(void **unused)
-{
-    (void)unused;
-    struct core *core = new_core();
-    struct record other = record_of(1, 1, VIP_HOLDING);
-    hear(core, 1, &other);
-    other.vips[0].state = VIP_STANDBY;
-    wake_beside_holder(core, &other);
-    free(core);
-}
-
-static void test_a_claim_goes_on_as_soon_as_the_sockets_are_empty(void **unused)
-{
-    (void)unused;
-    struct core *core = new_core();
-    struct record other = record_of(1, 1, VIP_HOLDING);
-    hear(core, 1, &other);
-    step(core, 3 * T_NS, (struct event){.type = EVENT_BEAT});
-    other = record_of(1, 2, VIP_STANDBY);
-    hear(core, 1, &other);
-    assert_true(mono_reached(core->now, core_deadline(core)));
-    tick(core, 1000);
-    assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
-    free(core);
-}
-
 /* The others count from the last heartbeat, which may be almost T older than the deadline. */
 static void test_a_heartbeat_goes_with_the_addition(void **unused)
 {
@@ -667,10 +601,6 @@ int main(void)
         cmocka_unit_test(test_preempt_delay_ends_though_a_datagram_comes_first),
         cmocka_unit_test(test_after_the_back_off_a_claim_has_a_reason_of_its_own),
         cmocka_unit_test(test_why_there_is_another_holder_is_said),
-        cmocka_unit_test(test_a_stall_takes_nothing_back_from_a_successor),
-        cmocka_unit_test(test_a_stall_does_not_end_the_wait_for_another_claimant),
-        cmocka_unit_test(test_a_release_that_lay_in_the_socket_may_have_been_taken_back),
-        cmocka_unit_test(test_a_claim_goes_on_as_soon_as_the_sockets_are_empty),
         cmocka_unit_test(test_a_heartbeat_goes_with_the_addition),
         cmocka_unit_test(test_a_holder_without_the_role_releases_even_to_a_deaf_claimant),
         cmocka_unit_test(test_a_successor_that_was_slow_to_claim_waits_for_no_back_off),

@@ -69,7 +69,9 @@ def read_events_until(server, last):
 
 @timing.sensitive()
 def test_a_long_history_is_not_repeated_when_the_page_is_opened_again(make_cluster, serve):
-    cluster = make_cluster(2, vip={f"v{i}": {"address": [f"10.77.1.{i}"]} for i in range(1, 32)})
+    # A successor has two intervals for all 32 VIPs, and shares the processors with other tests.
+    cluster = make_cluster(2, interval="1s",
+                           vip={f"v{i}": {"address": [f"10.77.1.{i}"]} for i in range(1, 32)})
     node = cluster["n1"]
     cluster.start().settle("n1")
     server = serve(node)

@@ -271,8 +271,10 @@ static void hear(struct lab *lab, const struct ipc_message *message)
 {
     if (message->type != IPC_ADD && message->type != IPC_REMOVE)
         return;
-    /* Never an old one after a new one. */
-    MUST(message->sequence > lab->sequence[message->vip]);
+    /* Never an old one after a new one. Only a repeated removal may keep its number. */
+    const bool is_repeat = message->type == IPC_REMOVE && lab->heard[message->vip] == IPC_REMOVE &&
+                           message->sequence == lab->sequence[message->vip];
+    MUST(is_repeat || message->sequence > lab->sequence[message->vip]);
     lab->sequence[message->vip] = message->sequence;
     lab->heard[message->vip] = message->type;
     if (lab->asked_count < UNREAD)

@@ -73,7 +73,8 @@ SECTIONS = [
       ("Announcing it, until the client gets a reply", "takeover_parts", "announcing_ms", "ms")]),
     ("Planned moves",
      f"In `planned_moves`, the preferred node is stopped and started {scenarios.MOVES // 2} "
-     "times while the client sends 10 packets per millisecond. The worst stop and start vary "
+     "times while the client sends 10 packets per millisecond. A request is lost if the old "
+     "holder's service [answers it too late](../CONNECTIONS.md#a-plain-move), so the maxima vary "
      "from run to run.",
      [("Outage at a clean shutdown", "ordered_stop", "outage_ms", "ms"),
       ("Packets lost when the preferred node returns", "preferred_returns", "lost", ""),

@@ -50,6 +50,8 @@ UNITS = QUORUM_UNITS | {
     "core_spread": {
         "spreading keeps a premature claim": {"core/holding/wait.c": [(
             " || core->spread.is_active ?", " ?")]},
+        "a group's second holder is overlooked": {"core/election/spread.c": [(
+            "!is_split(core, unit)", "(is_split(core, unit) || true)")]},
         "a node stays due for ever": {"core/election/spread.c": [("    expire_due(core);\n", "")]},
         "vacant VIPs ignore the loads": {"core/election/spread.c": [(
             "least_loaded(plan, unit->tied)", "least_loaded(plan, 0) | unit->tied")]},

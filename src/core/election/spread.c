@@ -165,13 +165,17 @@ static bool may_be_held_unseen(const struct core *core, uint8_t vip)
     return own_is_isolated(core, vip) || why_failover_waits(core, vip) != REASON_NONE;
 }
 
+static uint64_t receiving_holders(const struct core *core, uint8_t vip)
+{
+    return members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)));
+}
+
 /* Are the loads to be trusted? A VIP with two holders means that nodes disagree on who is alive.
  * A holder that ranks lower than others is about to lose its VIP, or to recover. */
 static bool is_settled(const struct core *core, const struct plan *plan)
 {
     for (const struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
-        uint64_t holders =
-            members_receiving(core, members_in_states(core, unit->vip, IN_STATE(VIP_HOLDING)));
+        const uint64_t holders = receiving_holders(core, unit->vip);
         if ((holders & (holders - 1)) != 0 || (holders & ~unit->tied) != 0 ||
             may_be_held_unseen(core, unit->vip))
             return false;
@@ -211,6 +215,17 @@ static void find_new_equals(struct core *core, const struct plan *plan)
     __builtin_memcpy(spread->tied, tied, sizeof tied);
 }
 
+/* Has any VIP of the unit two holders? */
+static bool is_split(const struct core *core, const struct unit *unit)
+{
+    EACH_BIT (vip, group_vips(core, unit->vip)) {
+        const uint64_t holders = receiving_holders(core, vip);
+        if ((holders & (holders - 1)) != 0)
+            return true;
+    }
+    return false;
+}
+
 /* Moves units until no gap is left. Each move lowers the sum of the squared loads, so this ends,
  * here and in the cluster. A node that gets nothing has its share [SPEC R157]. */
 static void balance(struct core *core, struct plan *plan)
@@ -235,9 +250,10 @@ static void balance(struct core *core, struct plan *plan)
         assign(&goal, best.unit, best.to);
         receivers |= BIT(best.to);
         /* Another node may not think itself due, so no election counts on a move that it has not
-         * claimed. */
+         * claimed. In a split brain this node's own move waits too: the other holder does not know
+         * of it, so each would rank itself first [SPEC R67]. */
         struct unit *unit = &plan->units[best.unit - goal.units];
-        if ((best.is_claimed || best.to == core->config.self) &&
+        if ((best.is_claimed || (best.to == core->config.self && !is_split(core, unit))) &&
             plan->load[unit->node] >= plan->load[best.to] + 2)
             assign(plan, unit, best.to);
     }

@@ -165,9 +165,9 @@ SECTIONS = [
                                   ("CPU time of the cluster", "cpu_all_ms_per_s", "ms/s"))]),
     ("Cluster size",
      f"These runs use the default interval of {subject.VipgossipDefault.interval_ms} ms. All "
-     "nodes share one machine, so the figures for 64 nodes include its load. Their start can "
-     "inflate the measured round trips, which delays the successor. If it is an interval late, "
-     "all other nodes probe the holder too, and compete with it for the CPUs.",
+     "nodes share one machine, so the figures for 64 nodes include its load. Starting so many "
+     "can inflate the measured round trips, which delays the successor. If the successor is an "
+     "interval late, all other nodes also probe the holder, which adds to the load.",
      [(f"{nodes} nodes: {label}", "growth", f"{figure}_with_{nodes}", unit)
       for label, figure, unit in (("outage when the holder's host dies", "outage_ms", "ms"),
                                   ("CPU time of the holder", "cpu_holder_ms_per_s", "ms/s"))

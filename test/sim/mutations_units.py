@@ -47,11 +47,13 @@ UNITS = QUORUM_UNITS | {
         "a taker waits for preempt_delay": {"core/election/take.c": [(
             "        group->is_delayed = false;\n", "")]},
     },
+    "core_spread_group": {
+        "a group's second holder is overlooked": {"core/election/spread.c": [(
+            "!is_split(core, unit)", "(is_split(core, unit) || true)")]},
+    },
     "core_spread": {
         "spreading keeps a premature claim": {"core/holding/wait.c": [(
             " || core->spread.is_active ?", " ?")]},
-        "a group's second holder is overlooked": {"core/election/spread.c": [(
-            "!is_split(core, unit)", "(is_split(core, unit) || true)")]},
         "a node stays due for ever": {"core/election/spread.c": [("    expire_due(core);\n", "")]},
         "vacant VIPs ignore the loads": {"core/election/spread.c": [(
             "least_loaded(plan, unit->tied)", "least_loaded(plan, 0) | unit->tied")]},

@@ -32,7 +32,8 @@ vg_units(
   detection/reach.c
   discovery/absence.c discovery/discovery_new_address.c
   election/dissent.c election/election_service.c election/group.c election/group_drain.c
-  election/group_part.c election/shared_failure.c election/spread.c election/take.c
+  election/group_part.c election/shared_failure.c election/spread.c election/spread_group.c
+  election/take.c
   health/tenancy.c
   health/tenancy_shortfall.c
   holding/sole.c holding/start_boot.c holding/start_rejoin.c holding/start_stall.c

@@ -255,56 +255,6 @@ static void test_without_preempt_only_vacant_vips_are_spread(void **state)
     cluster_free(cluster);
 }
 
-static void group_four(void *arg, uint8_t self, struct core_config *config)
-{
-    (void)arg;
-    (void)self;
-    for (uint8_t vip = 0; vip < 4; vip++) {
-        config->vips[vip].group = 7;
-    }
-}
-
-static void test_a_group_counts_as_one(void **state)
-{
-    (void)state;
-    struct cluster_config config = spreading(1);
-    config.configure = group_four;
-    struct cluster *cluster = cluster_new(&config);
-    for (uint8_t node = 0; node < NODES; node++) {
-        cluster_start(cluster, node);
-        settle(cluster);
-    }
-    for (uint8_t node = 0; node < NODES; node++) {
-        const uint64_t vips = vips_on(cluster, node);
-        assert_true(vips == 0x0F || vips == 0x10 || vips == 0x20);
-    }
-    cluster_free(cluster);
-}
-
-/* The node that has yielded the leading VIP plans to get the group back, to even out the loads. */
-static void test_a_group_that_two_nodes_take_at_once_has_one_holder_when_they_meet(void **state)
-{
-    (void)state;
-    for (uint8_t loaded = 0; loaded < 2; loaded++) {
-        for (uint64_t seed = 1; seed <= 39; seed += 2) {
-            struct cluster_config config = spreading(seed);
-            config.node_count = 2;
-            config.fail_open = false;
-            config.configure = group_four;
-            struct cluster *cluster = start(&config);
-            cluster_drain_vips(cluster, loaded, 0x0F);
-            cluster_drain_vips(cluster, 1 - loaded, ALL);
-            settle(cluster);
-            cluster_drain_vips(cluster, 0, 0);
-            cluster_drain_vips(cluster, 1, 0);
-            settle(cluster);
-            assert_in_range(cluster_dual_ns(cluster), 1, 3 * NS_PER_MS);
-            assert_int_equal(vips_on(cluster, 0) ^ vips_on(cluster, 1), ALL);
-            cluster_free(cluster);
-        }
-    }
-}
-
 /* Node 0 is preferred for two VIPs, and nobody may hold the last one. */
 static void pin_two(void *arg, uint8_t self, struct core_config *config)
 {
@@ -689,8 +639,6 @@ int main(void)
         cmocka_unit_test(test_a_returning_node_takes_the_smaller_share_after_its_delay),
         cmocka_unit_test(test_a_node_that_returns_to_both_modes_causes_one_move),
         cmocka_unit_test(test_without_preempt_only_vacant_vips_are_spread),
-        cmocka_unit_test(test_a_group_counts_as_one),
-        cmocka_unit_test(test_a_group_that_two_nodes_take_at_once_has_one_holder_when_they_meet),
         cmocka_unit_test(test_priorities_come_first_and_their_vips_count),
         cmocka_unit_test(test_a_failure_moves_no_other_vip_even_if_it_leaves_a_gap),
         cmocka_unit_test(test_a_late_node_gets_its_share_beside_restricted_vips),

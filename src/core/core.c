@@ -59,6 +59,7 @@
  *   dissent         whether this node has the same addresses for a VIP as the cluster
  *   take            VIPs that an operator has moved to a node
  *   spread          shares the VIPs evenly among equal nodes
+ *   recovery        gives a standby with an old holder_only failure another try
  *   shared_failure  avoids a move when a check fails on every node
  *   group           VIPs that belong on one node
  *   election        ranks the candidates for a VIP
@@ -91,6 +92,7 @@
 #include "detection/suspicion.h"
 #include "dispatch.h"
 #include "election/dissent.h"
+#include "election/recovery.h"
 #include "election/shared_failure.h"
 #include "election/spread.h"
 #include "election/take.h"
@@ -150,6 +152,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     vip_reload(core, &all);
     take_reload(core, &all);
     health_reload(core, &all, false);
+    recovery_reload(core, &all);
     swarm_init(core);
     voter_init(core);
     electorate_init(core);
@@ -206,6 +209,7 @@ static struct mono other_deadline(const struct core *core)
     deadline = mono_min(deadline, electorate_deadline(core));
     deadline = mono_min(deadline, conflict_deadline(core));
     deadline = mono_min(deadline, shared_failure_deadline(core));
+    deadline = mono_min(deadline, recovery_deadline(core));
     deadline = mono_min(deadline, verify_deadline(core));
     deadline = mono_min(deadline, linkprobe_deadline(core));
     deadline = mono_min(deadline, leftover_deadline(core));
@@ -355,6 +359,8 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
         tenancy_step(core);
         take_step(core);
         own_compose(core);
+        if (recovery_step(core))
+            own_compose(core);
         if (spread_step(core))
             own_compose(core); /* a group follows its leading VIP */
         for (uint8_t vip = 0; vip < core->config.vip_count; vip++)

@@ -10,6 +10,7 @@
 #include "detection/reach.h"
 #include "detection/suspicion.h"
 #include "election/dissent.h"
+#include "election/recovery.h"
 #include "election/take.h"
 #include "health/health.h"
 #include "health/swarm.h"
@@ -115,6 +116,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     verify_reload(core, &former, reload);
     change_record(core, reload);
     health_reload(core, reload, own_held_vips(core) != 0);
+    recovery_reload(core, reload);
     swarm_reload(core, reload);
     announce_changed(core, &former, is_gone);
     if (adds_vip_or_node(core, reload))

@@ -123,9 +123,11 @@ struct core {
     /* Written by: election */
     struct dissent dissents[VIPS_MAX];
     struct take takes[VIPS_MAX];
+    struct recovery recoveries[VIPS_MAX];
     struct spread spread;
 
     /* Written by: health */
+    uint64_t retried_checks; /* bitmask of failed checks that count as ok during a try */
     struct health health[CHECKS_MAX];
     struct swarm swarm;
     struct tenancy tenancies[VIPS_MAX];

@@ -175,6 +175,24 @@ UNITS = QUORUM_UNITS | {
         "a check that is not there fails": {"core/health/health.c": [(
             "is_empty || is_holder_only(", "(is_empty && false) || is_holder_only(")]},
     },
+    "core_recovery_random": {
+        "a failed standby never tries again": {"core/election/recovery.c": [(
+            "recovery->has_try = true;", "recovery->has_try = false;")]},
+        "a try is never used up": {"core/election/recovery.c": [(
+            "[other].has_try = false;", "[other].has_try = true;")]},
+        "the node that served last does not go last": {"core/election/recovery.c": [(
+            "served_last = recovery->holder == core->config.self;", "served_last = false;")]},
+    },
+    "core_recovery": {
+        "a last resort gets no time to start": {"core/election/recovery.c": [(
+            "until = recovery->starts_until;", "until = core->now;")]},
+        "a shared failure's end starts a try": {"core/election/recovery.c": [(
+            "if (config->id == ", "if (false && config->id == ")]},
+        "a try takes a VIP from a working holder": {"core/election/recovery.c": [(
+            "? VIP_READY_VACANT :", "? VIP_READY_YES :")]},
+        "an interrupted try ends the failure": {"core/health/health.c": [(
+            "EACH_BIT (check, former & ~checks)", "EACH_BIT (check, former & ~former)")]},
+    },
     "core_incarnation": {
         "an echo makes every record fresh": {"core/membership/incarnation.c": [(
             "    member->seq = proof->seq == 0 ? 0 : proof->seq - 1;", "    member->seq = 0;")]},

@@ -28,6 +28,17 @@ struct take {
     struct mono since; /* when `number` was learnt */
 };
 
+/* This node's try to serve a VIP in spite of an old holder_only failure [SPEC R166]. */
+struct recovery {
+    bool has_try;
+    bool served_last;          /* this node was the holder when `has_try` was last renewed */
+    uint8_t holder;            /* the latest holder, also while there is none; at first NODE_NONE */
+    struct mono healthy_since; /* of that holder, or MONO_NEVER */
+    struct mono starts_until;  /* a holder that has been unhealthy all along may need until then */
+    struct mono turn;          /* when the try begins, or MONO_NEVER */
+    uint64_t checks;           /* bitmask of the checks that are being tried */
+};
+
 /* Where the VIPs belong if they are spread. This breaks ties in the election [SPEC R155]. */
 struct spread {
     bool is_active;

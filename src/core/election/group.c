@@ -39,12 +39,17 @@ static uint64_t vips_of(const struct core *core, uint8_t vip)
     return (group_vips(core, vip) & ~core->retired) | BIT(vip);
 }
 
-bool group_follows_role(const struct core *core, uint8_t vip)
+uint64_t group_checks(const struct core *core, uint8_t vip)
 {
     uint64_t checks = 0;
     EACH_BIT (other, group_vips(core, vip))
         checks |= health_checks(core, other);
-    return (checks & core->config.roles) != 0 || core->config.vips[vip].is_pooled;
+    return checks;
+}
+
+bool group_follows_role(const struct core *core, uint8_t vip)
+{
+    return (group_checks(core, vip) & core->config.roles) != 0 || core->config.vips[vip].is_pooled;
 }
 
 uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed)

@@ -22,6 +22,8 @@ struct group_fitness {
 };
 /* Returns the bitmask of the VIP and the other VIPs of its group. */
 uint64_t group_vips(const struct core *core, uint8_t vip);
+/* Returns the bitmask of checks that apply to any of those VIPs. */
+uint64_t group_checks(const struct core *core, uint8_t vip);
 /* Is the VIP a pool address, or does a role check apply to it or to its group? */
 bool group_follows_role(const struct core *core, uint8_t vip);
 struct group_fitness group_fitness(const struct core *core, uint8_t vip);

@@ -19,14 +19,20 @@ static bool is_trusted(const struct health *health)
     return health->state == CHECK_UNKNOWN && health->trusted;
 }
 
-static enum check_state effective_state(const struct health *health)
+static bool is_retried(const struct core *core, uint8_t check)
 {
-    return is_trusted(health) ? CHECK_OK : health->state;
+    return (core->retried_checks & BIT(check)) != 0;
+}
+
+static enum check_state effective_state(const struct core *core, uint8_t check)
+{
+    const struct health *health = &core->health[check];
+    return is_trusted(health) || is_retried(core, check) ? CHECK_OK : health->state;
 }
 
 static bool passes(const struct core *core, uint8_t check)
 {
-    return effective_state(&core->health[check]) == CHECK_OK;
+    return effective_state(core, check) == CHECK_OK;
 }
 
 static bool applies_to(const struct core_check *check, uint8_t vip)
@@ -78,10 +84,14 @@ bool health_decides(const struct core *core, uint8_t check)
     return false;
 }
 
+static bool affects_health(const struct core *core, uint8_t check)
+{
+    return core->config.checks[check].weight == 0 && !is_role(core, check);
+}
+
 static bool makes_unhealthy(const struct core *core, uint8_t check)
 {
-    return core->config.checks[check].weight == 0 && !is_role(core, check) &&
-           !passes(core, check) && health_decides(core, check);
+    return affects_health(core, check) && !passes(core, check) && health_decides(core, check);
 }
 
 bool health_swarm_is(const struct core *core, uint8_t vip, enum availability availability)
@@ -120,10 +130,22 @@ struct health_trend health_trend(const struct core *core, uint64_t checks)
     EACH_BIT (check, checks) {
         const struct health *health = &core->health[check];
         const bool is_turning = health_streak(core, check) > 0;
-        if (effective_state(health) == CHECK_OK)
+        if (passes(core, check))
             *(is_turning ? &ret.falling : &ret.passing) |= BIT(check);
         else if (health->state == CHECK_FAILED)
             *(is_turning ? &ret.rising : &ret.failing) |= BIT(check);
+    }
+    return ret;
+}
+
+struct health_failures health_failures(const struct core *core)
+{
+    struct health_failures ret = {0};
+    for (uint8_t check = 0; check < core->config.check_count; check++) {
+        const struct health *health = &core->health[check];
+        if (health->state == CHECK_FAILED && affects_health(core, check))
+            *(health->is_stalled || health_runs(core, check) ? &ret.current : &ret.old) |=
+                BIT(check);
     }
     return ret;
 }
@@ -170,7 +192,8 @@ static void set_state(struct core *core, uint8_t check, enum check_state state, 
 {
     struct health *health = &core->health[check];
     health->streak = 0;
-    health->is_stalled = false;
+    health->ends_with_stall = false;
+    core->retried_checks &= ~BIT(check);
     ASSERT(health->state != state);
     outbox_change(core, &(struct change){.type = CHANGE_CHECK,
                                          .check = check,
@@ -185,6 +208,7 @@ static void set_state(struct core *core, uint8_t check, enum check_state state, 
 
 void health_reload(struct core *core, const struct core_reload *reload, bool are_trusted)
 {
+    core->retried_checks &= ~reload->checks;
     for (uint8_t check = 0; check < CHECKS_MAX; check++) {
         const bool is_empty = core->config.checks[check].rise == 0;
         const bool starts_ok = is_empty || is_holder_only(core, check);
@@ -215,23 +239,25 @@ static unsigned rise_of(const struct core *core, uint8_t check)
 }
 
 /* A check that has never passed fails on its first bad result. */
-static unsigned fall_of(const struct core_check *config, const struct health *health)
+static unsigned fall_of(const struct core *core, uint8_t check)
 {
-    return effective_state(health) == CHECK_UNKNOWN ? 1 : config->fall;
+    return effective_state(core, check) == CHECK_UNKNOWN ? 1 : core->config.checks[check].fall;
 }
 
 bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
 {
     ASSERT(check < core->config.check_count);
-    const struct core_check *config = &core->config.checks[check];
     struct health *health = &core->health[check];
     enum check_state result = passed ? CHECK_OK : CHECK_FAILED;
     if (!health_runs(core, check))
         return false; /* the service may already be stopping, after a planned move */
+    if (is_retried(core, check) && health->state == CHECK_FAILED)
+        return false; /* a reload has made it run, and health_set_retried() has yet to follow */
     health->streak = health_streak(core, check);
     health->heard = core->now;
-    if (result == effective_state(health)) {
+    if (result == effective_state(core, check)) {
         health->streak = 0;
+        core->retried_checks &= ~BIT(check);
         if (is_trusted(health))
             set_state(core, check, CHECK_OK, REASON_CHECK_OK);
         return false;
@@ -239,7 +265,7 @@ bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
     const bool had_failed = health->state == CHECK_FAILED;
     health->streak++;
     if (passed ? health->streak >= rise_of(core, check)
-               : is_final || health->streak >= fall_of(config, health))
+               : is_final || health->streak >= fall_of(core, check))
         set_state(core, check, result, passed ? REASON_CHECK_OK : REASON_CHECK_FAILED);
     return had_failed && health->state == CHECK_OK && !is_role(core, check);
 }
@@ -263,14 +289,31 @@ bool health_set_stalled(struct core *core, uint8_t check, bool is_stalled)
 {
     ASSERT(check < core->config.check_count);
     struct health *health = &core->health[check];
-    const bool recovers = !is_stalled && health->is_stalled;
+    const bool recovers = !is_stalled && health->ends_with_stall;
+    const bool has_passed = !is_retried(core, check);
+    health->is_stalled = is_stalled;
     if (recovers) {
         set_state(core, check, CHECK_OK, REASON_CHECK_CLEARED);
     } else if (is_stalled && health->state != CHECK_FAILED) {
         set_state(core, check, CHECK_FAILED, REASON_CHECK_FAILED);
-        health->is_stalled = true;
+        health->ends_with_stall = has_passed;
     }
     return recovers;
+}
+
+/* The check shows as failed until it runs, so a node that does not get the VIP keeps its warning.
+ */
+bool health_set_retried(struct core *core, uint64_t checks)
+{
+    const uint64_t former = core->retried_checks;
+    EACH_BIT (check, former & ~checks)
+        if (core->health[check].state == CHECK_OK)
+            set_state(core, check, CHECK_FAILED, REASON_CHECK_FAILED);
+    EACH_BIT (check, checks)
+        if (core->health[check].state == CHECK_FAILED && health_runs(core, check))
+            set_state(core, check, CHECK_OK, REASON_CHECK_RETRIED);
+    core->retried_checks = checks;
+    return checks != former;
 }
 
 /* Returns the time at which a check in the unknown state fails for lack of results. */

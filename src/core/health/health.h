@@ -15,6 +15,9 @@ uint64_t health_clear_failures(struct core *core, uint64_t vips);
 /* Fails a holder_only check while the checker is stalled, also on a standby, which could start no
  * service then. That failure ends with the stall. Returns true if it has ended [SPEC R165]. */
 bool health_set_stalled(struct core *core, uint8_t check, bool is_stalled);
+/* Lets exactly these checks count as ok until they pass or fail, and restores the failures of those
+ * that it omits. Returns true if this node's health may have changed [SPEC R166]. */
+bool health_set_retried(struct core *core, uint64_t checks);
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 
@@ -47,6 +50,13 @@ bool health_swarm_is(const struct core *core, uint8_t vip, enum availability ava
 bool health_swarm_drains(const struct core *core);
 /* Returns the bitmask of checks that apply to the VIP. */
 uint64_t health_checks(const struct core *core, uint8_t vip);
+
+/* Bitmasks of the failed checks that have neither a weight nor a role. */
+struct health_failures {
+    uint64_t old;     /* holder_only checks that do not run, and so cannot pass by themselves */
+    uint64_t current; /* all others */
+};
+struct health_failures health_failures(const struct core *core);
 
 /* Bitmasks of checks by state and latest result. An unknown check is in none of them. */
 struct health_trend {

@@ -7,9 +7,10 @@
 /* A check of this node. */
 struct health {
     enum check_state state;
-    bool trusted;    /* added by a reload while this node held a VIP: passes until it fails */
-    bool is_stalled; /* a holder_only check has failed only because the checker has stalled */
-    uint8_t streak;  /* consecutive results that contradict `state` */
+    bool trusted;         /* added by a reload while this node held a VIP: passes until it fails */
+    bool is_stalled;      /* holder_only: the checker is stalled */
+    bool ends_with_stall; /* that stall is the only reason for the failure */
+    uint8_t streak;       /* consecutive results that contradict `state` */
     struct mono since;
     struct mono rechecked; /* time of the last ACTION_RECHECK */
     struct mono heard;     /* time of the last result; 0: none yet */

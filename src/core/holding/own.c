@@ -10,6 +10,7 @@
 #include "election/dissent.h"
 #include "election/election.h"
 #include "election/group.h"
+#include "election/recovery.h"
 #include "election/shared_failure.h"
 #include "election/take.h"
 #include "health/health.h"
@@ -133,6 +134,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
     const struct arbiter *arbiter = &core->arbiters[vip];
     const enum vip_ready last_resort = health_fails_open(core, vip) ? VIP_READY_YES : VIP_READY_NO;
     const enum vip_ready beside_taker = take_give_way(core, vip, group);
+    const enum vip_ready during_try = recovery_readiness(core, vip);
     const bool is_pooled = core->config.vips[vip].is_pooled; /* containers need no such wait */
     const bool gives_way = !group->can_serve && !own_may_hold(core, vip) && !is_pooled;
     const enum reason waits = why_failover_waits(core, vip);
@@ -160,6 +162,7 @@ static struct readiness readiness(const struct core *core, uint8_t vip,
         {REASON_DRAINED, last_resort, group->tier == TIER_DRAINED},
         {REASON_UNHEALTHY, last_resort, !group->can_serve},
         {REASON_UNHEALTHY, VIP_READY_NO, !group->is_complete && group_has_last_resort(core, vip)},
+        {REASON_UNHEALTHY, during_try, during_try != VIP_READY_YES},
         {REASON_PEER_PENDING, VIP_READY_NO,
          gives_way && mono_before(core->now, own_awaits_checks(core, vip))},
         /* Other fields of the record carry these. A node that probes its peers counts as ready,

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_unit_helper(core_support core_support.c LINK vg_core vg_wire)
 vg_unit_helper(core_quorum quorum/core_quorum.c LINK vg_core vg_wire)
+vg_unit_helper(recovery_site election/recovery_site.c LINK vg_cluster)
 
 vg_units(base/timing.c discovery/admission_namesake.c election/election.c health/health.c)
 vg_units(discovery/discovery.c LINK vg_engine vg_wire)
@@ -41,6 +42,7 @@ vg_units(
   membership/incarnation_clones.c
   quorum/candidate_short_lease.c quorum/electorate_faults.c
   LINK cheap_hash vg_cluster)
+vg_units(election/recovery.c election/recovery_random.c LINK recovery_site cheap_hash vg_cluster)
 # Of long simulations a sanitizer sees in a few runs what it sees in all.
 if(VG_ASAN)
   set_tests_properties(core_chaos PROPERTIES ENVIRONMENT VG_RUNS=50)

@@ -46,6 +46,7 @@ const TITLES = {
   },
   check({ check, to, reason_code }) {
     if (reason_code === 'check_cleared') return ['idle', `Failure of check ${check} cleared`];
+    if (reason_code === 'check_retried') return ['idle', `Check ${check} is tried again`];
     const [tone, verb] = { ok: ['good', 'passed'], failed: ['bad', 'failed'] }[to] || ['idle'];
     return [tone, `Check ${check} ${verb || 'has no result'}`];
   },

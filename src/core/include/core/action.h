@@ -103,6 +103,7 @@ enum action_type {
     X(CHECK_FAILED, "check_failed", "the check failed")                                            \
     X(CHECK_SILENT, "check_no_result", "the check has had no result for too long")                 \
     X(CHECK_CLEARED, "check_cleared", "the failure was cleared")                                   \
+    X(CHECK_RETRIED, "check_retried", "no node was healthy, so this node tries again")             \
     X(SWARM_DRAINED, "swarm_drained", "drained in the swarm")                                      \
     X(SWARM_PAUSED, "swarm_paused", "paused in the swarm")                                         \
     X(SWARM_ACTIVE, "swarm_active", "active in the swarm again")                                   \

@@ -99,6 +99,15 @@ static void convert_vip(const struct conf *conf, uint8_t self, uint8_t index, st
     ret->group = vip->group[0] == '\0' ? ID_NONE : name_id(vip->group);
 }
 
+/* A broken service may pass once at the very end of its start period, and then hang. */
+static uint64_t reaction_ns(const struct conf_check *check)
+{
+    const uint64_t runs = 1U + (check->fall > check->rise ? check->fall : check->rise);
+
+    return (check->holder_only ? check->start_period_ns : 0) + check->grace_ns +
+           runs * span_max(check->interval_ns, check->timeout_ns);
+}
+
 static void convert_check(const struct conf_check *check, struct core_check *ret)
 {
     if (check->name[0] == '\0')
@@ -109,6 +118,7 @@ static void convert_check(const struct conf_check *check, struct core_check *ret
     ret->is_general = check->vips == 0;
     ret->vips = check->vips;
     ret->id = name_id(check->name);
+    ret->reaction_ns = reaction_ns(check);
 }
 
 void convert_to_core(const struct conf *conf, uint8_t self, struct core_config *ret)

@@ -124,12 +124,16 @@ static void fail_stalled_check(struct engine *engine, uint8_t check)
                                     .is_final = true,
                                     .is_stall = engine->conf.checks[check].holder_only}};
 
-    if (engine->conf.checks[check].weight > 0 || engine_check(engine, check).state == CHECK_FAILED)
+    if (engine->conf.checks[check].weight > 0)
         return;
-    note->is_error = true;
-    note->has_stalled = true;
-    ipc_text_set(note->detail, sizeof note->detail, IPC_DETAIL_STALLED);
-    step_feed(engine, &event);
+    const bool has_failed = engine_check(engine, check).state == CHECK_FAILED;
+    if (!has_failed) {
+        note->is_error = true;
+        note->has_stalled = true;
+        ipc_text_set(note->detail, sizeof note->detail, IPC_DETAIL_STALLED);
+    }
+    if (!has_failed || event.check.is_stall) /* the node must not try again during a stall */
+        step_feed(engine, &event);
 }
 
 /* Reruns the checks that the stall has failed. A holder_only check may not be running at all. */

@@ -36,7 +36,9 @@ void changes_publish(struct engine *engine, const struct change *change)
 {
     const struct cause cause = moves_note(engine, change);
     char text[TEXT_MAX / 2] = "";
-    const bool has_result = change->type == CHANGE_CHECK && change->reason != REASON_CHECK_CLEARED;
+    const bool has_result = change->type == CHANGE_CHECK &&
+                            change->reason != REASON_CHECK_CLEARED &&
+                            change->reason != REASON_CHECK_RETRIED;
     const char *detail = has_result ? engine->inputs.checks[change->check].detail : text;
 
     if (change->type == CHANGE_VIP && change->reason == REASON_LINK)

@@ -61,8 +61,8 @@ static bool is_healthy(void)
 
 static void test_only_a_check_without_a_result_has_failed_when_patience_ends(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE},
-                                               {1, 1, -10, false, 1, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0},
+                                               {1, 1, -10, false, 1, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 2);
@@ -78,8 +78,8 @@ static void test_only_a_check_without_a_result_has_failed_when_patience_ends(voi
 
 static void test_nothing_is_claimed_before_every_check_has_a_result(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE},
-                                               {3, 3, 0, false, 1, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0},
+                                               {3, 3, 0, false, 1, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 2);
@@ -95,8 +95,8 @@ static void test_nothing_is_claimed_before_every_check_has_a_result(void **state
 
 static void test_nothing_is_claimed_before_every_check_has_risen(void **state)
 {
-    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE},
-                                               {1, 1, -5, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE, 0},
+                                               {1, 1, -5, true, 0, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 2);
@@ -113,7 +113,7 @@ static void test_nothing_is_claimed_before_every_check_has_risen(void **state)
 
 static void test_a_check_that_fails_while_it_rises_begins_again(void **state)
 {
-    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 1);
@@ -130,7 +130,7 @@ static void test_a_check_that_fails_while_it_rises_begins_again(void **state)
 
 static void test_without_rise_at_start_only_a_recovery_takes_rise_results(void **state)
 {
-    static const struct core_check checks[] = {{2, 1, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{2, 1, 0, true, 0, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 1);
@@ -145,7 +145,7 @@ static void test_without_rise_at_start_only_a_recovery_takes_rise_results(void *
 /* The node must not wait for ever for the rest. */
 static void test_a_check_that_rises_and_falls_silent_has_failed_after_a_while(void **state)
 {
-    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 1);
@@ -162,7 +162,7 @@ static void test_a_check_that_rises_and_falls_silent_has_failed_after_a_while(vo
 
 static void test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once(void **state)
 {
-    static const struct core_check checks[] = {{2, 3, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{2, 3, 0, true, 0, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 1);
@@ -190,7 +190,7 @@ static void test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once(
 
 static void test_a_check_for_one_vip_concerns_no_other(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, false, 2, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, 0, false, 2, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 1);
@@ -208,7 +208,7 @@ static void test_a_check_for_one_vip_concerns_no_other(void **state)
 
 static void test_a_vip_has_its_own_fail_open(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 1);
@@ -225,8 +225,8 @@ static void test_a_vip_has_its_own_fail_open(void **state)
 
 static void test_a_node_without_the_role_is_healthy_and_not_ready(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE},
-                                               {1, 1, 0, false, 2, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0},
+                                               {1, 1, 0, false, 2, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 2);
@@ -243,7 +243,7 @@ static void test_a_node_without_the_role_is_healthy_and_not_ready(void **state)
 
 static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 1);
@@ -258,7 +258,7 @@ static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void
 
 static void test_a_final_failure_counts_at_once(void **state)
 {
-    static const struct core_check checks[] = {{1, 3, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{1, 3, 0, true, 0, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 1);
@@ -269,9 +269,9 @@ static void test_a_final_failure_counts_at_once(void **state)
 
 static void test_weights_add_up_and_the_priority_stays_within_1_and_255(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, -30, true, 0, ID_NONE},
-                                               {1, 1, -90, false, 1, ID_NONE},
-                                               {1, 1, 250, false, 2, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, -30, true, 0, ID_NONE, 0},
+                                               {1, 1, -90, false, 1, ID_NONE, 0},
+                                               {1, 1, 250, false, 2, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 3);
@@ -293,7 +293,7 @@ static void test_weights_add_up_and_the_priority_stays_within_1_and_255(void **s
 
 static void test_checks_without_a_result_have_failed_after_a_while(void **state)
 {
-    static const struct core_check checks[] = {{2, 3, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{2, 3, 0, true, 0, ID_NONE, 0}};
     struct check_view view;
 
     (void)state;
@@ -314,8 +314,8 @@ static void test_checks_without_a_result_have_failed_after_a_while(void **state)
 /* One has been configured a second after the other: its patience ends a second later. */
 static void test_each_check_has_a_patience_of_its_own(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE},
-                                               {1, 1, -10, false, 1, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0},
+                                               {1, 1, -10, false, 1, ID_NONE, 0}};
 
     (void)state;
     begin(checks, 2);
@@ -331,7 +331,7 @@ static void test_each_check_has_a_patience_of_its_own(void **state)
 
 static void test_each_change_is_told_once_with_a_reason(void **state)
 {
-    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0}};
     const struct change *change = &actions.items[0].change;
 
     (void)state;
@@ -351,7 +351,7 @@ static void test_each_change_is_told_once_with_a_reason(void **state)
 static void test_a_check_that_a_reload_edits_attracts_no_vip_before_it_passes(void **state)
 {
     (void)state;
-    static const struct core_check checks[] = {{1, 3, 0, true, 0, ID_NONE}};
+    static const struct core_check checks[] = {{1, 3, 0, true, 0, ID_NONE, 0}};
     begin(checks, 1);
     core.health[0].trusted = true;
     core.arbiters[0].state = VIP_HOLDING;

@@ -115,6 +115,31 @@ static void test_an_address_is_added_while_a_second_of_the_lease_is_left_for_the
     assert_false(core.vips[1].shortens_lease);
 }
 
+static void test_a_check_may_react_as_late_as_its_settings_allow(void **state)
+{
+    static struct conf checked;
+    struct core_config core;
+
+    (void)state;
+    checked = conf;
+    checked.check_count = 3;
+    for (int c = 0; c < checked.check_count; c++) {
+        checked.checks[c] = (struct conf_check){.name = "web",
+                                                .rise = 2,
+                                                .fall = 3,
+                                                .interval_ns = NS_PER_S,
+                                                .timeout_ns = NS_PER_S,
+                                                .start_period_ns = 30 * NS_PER_S,
+                                                .holder_only = c > 0};
+    }
+    checked.checks[2].timeout_ns = 5 * NS_PER_S;
+    checked.checks[2].grace_ns = 10 * NS_PER_S;
+    convert_to_core(&checked, 0, &core);
+    assert_int_equal(core.checks[0].reaction_ns, 4 * NS_PER_S);
+    assert_int_equal(core.checks[1].reaction_ns, 34 * NS_PER_S);
+    assert_int_equal(core.checks[2].reaction_ns, 60 * NS_PER_S);
+}
+
 static void test_keyring_gets_names_and_keys(void **state)
 {
     static const struct conf_keys keys = {
@@ -145,6 +170,7 @@ int main(void)
         cmocka_unit_test(test_times_and_modes_are_taken_over),
         cmocka_unit_test(
             test_an_address_is_added_while_a_second_of_the_lease_is_left_for_the_kernel),
+        cmocka_unit_test(test_a_check_may_react_as_late_as_its_settings_allow),
         cmocka_unit_test(test_keyring_gets_names_and_keys),
     };
 

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: MIT
+/*
+ * recovery: a standby cannot run a holder_only check, so it never learns that its service would
+ * work again. When no node is healthy, clients have little to lose, and the standby tries: it
+ * reports itself healthy until the check has a new result. Each node gets one try per outage, so a
+ * service that is broken everywhere does not keep the VIP moving [SPEC R166].
+ *
+ * A try changes only this node's record, so all releases still agree on the holder.
+ */
+#include "election/recovery.h"
+
+#include "election/election.h"
+#include "election/group.h"
+#include "health/health.h"
+#include "membership/members.h"
+
+/* A busy holder may report a failure this much later than its check's settings allow. */
+#define LATE_FAILURE_NS (5 * NS_PER_S)
+
+/* The node that served last waits this much longer than the others, plus two heartbeats. */
+#define LAST_TURN_NS (500 * NS_PER_MS)
+
+static uint64_t holder_only_checks(const struct core *core, uint8_t vip)
+{
+    return core->config.holder_only == 0 ? 0 : core->config.holder_only & group_checks(core, vip);
+}
+
+/* Returns how long the VIP's checks may take to find out whether a new holder's service works. */
+static uint64_t reaction_ns(const struct core *core, uint8_t vip)
+{
+    uint64_t longest_ns = 0;
+    EACH_BIT (check, holder_only_checks(core, vip))
+        longest_ns = span_max(longest_ns, core->config.checks[check].reaction_ns);
+    return longest_ns;
+}
+
+static bool is_healthy(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return entry_is_healthy(members_entry(core, node, vip), members_flags(core, node));
+}
+
+static bool has_other_healthy_holder(const struct core *core, uint8_t vip)
+{
+    EACH_BIT (holder, members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))))
+        if (holder != core->config.self && is_healthy(core, vip, holder))
+            return true;
+    return false;
+}
+
+/* --- who has a try --- */
+
+/* VIPs that share a check share a service, so one try counts for all of them. */
+static void use_up_try(struct core *core, uint8_t vip)
+{
+    for (uint8_t other = 0; other < core->config.vip_count; other++)
+        if ((holder_only_checks(core, other) & holder_only_checks(core, vip)) != 0)
+            core->recoveries[other].has_try = false;
+}
+
+/* Grants a new try once a holder has been healthy for longer than a broken service could be. This
+ * needs no timer, because the step that ends the holder's health comes here first. */
+static void renew_try(struct core *core, uint8_t vip)
+{
+    struct recovery *recovery = &core->recoveries[vip];
+    if (mono_elapsed(core->now, recovery->healthy_since) >=
+        reaction_ns(core, vip) + LATE_FAILURE_NS) {
+        recovery->has_try = true;
+        recovery->served_last = recovery->holder == core->config.self;
+    }
+}
+
+static void follow_holder(struct core *core, uint8_t vip)
+{
+    struct recovery *recovery = &core->recoveries[vip];
+    const uint8_t holder = election_holder(core, vip);
+    if (holder != NODE_NONE && holder != recovery->holder) {
+        recovery->holder = holder;
+        recovery->healthy_since = recovery->turn = MONO_NEVER;
+        recovery->starts_until = mono_add(core->now, reaction_ns(core, vip));
+        if (holder == core->config.self && recovery->checks == 0)
+            use_up_try(core, vip);
+    }
+    if (holder != NODE_NONE && is_healthy(core, vip, holder)) {
+        recovery->healthy_since = mono_min(recovery->healthy_since, core->now);
+        recovery->starts_until = (struct mono){0};
+    } else {
+        recovery->healthy_since = MONO_NEVER;
+    }
+}
+
+/* --- a try --- */
+
+/* Would this node be a healthy candidate, if it were not for its old failures? */
+static bool could_serve(const struct core *core, uint8_t vip)
+{
+    const uint8_t self = core->config.self;
+    const struct group_fitness group = group_fitness(core, vip);
+    EACH_BIT (other, group_vips(core, vip))
+        if (!health_fails_open(core, other))
+            return false;
+    return group.tier != TIER_DRAINED && group.is_complete &&
+           (health_failures(core).current & group_checks(core, vip)) == 0 &&
+           group_best(core, vip, ~BIT(self)) == self;
+}
+
+/* Does an unhealthy peer hold the VIP, with no healthy node to replace it? */
+static bool is_outage(const struct core *core, uint8_t vip)
+{
+    const uint8_t holder = election_holder(core, vip);
+    const uint8_t elected = group_best(core, vip, 0);
+    return holder != NODE_NONE && holder != core->config.self && !is_healthy(core, vip, holder) &&
+           !has_other_healthy_holder(core, vip) && elected != NODE_NONE &&
+           (members_entry(core, elected, vip) == NULL ||
+            election_tier(core, vip, elected) != TIER_HEALTHY);
+}
+
+/* Returns until when the unhealthy holder may be about to recover. Its service may be starting, or
+ * its failure may be a shared one that has just ended here [SPEC R79]. */
+static struct mono holder_may_recover_until(const struct core *core, uint8_t vip)
+{
+    const struct recovery *recovery = &core->recoveries[vip];
+    struct mono until = recovery->starts_until;
+    EACH_BIT (check, group_checks(core, vip) & ~core->config.holder_only) {
+        const struct core_check *config = &core->config.checks[check];
+        if (config->id == core->members[recovery->holder].record.failed_check)
+            until = mono_max(until, mono_add(core->health[check].since, config->reaction_ns));
+    }
+    return until;
+}
+
+/* Returns when to try, in an outage that begins now. Healthy nodes get one heartbeat to come
+ * forward. The node that served last goes last, so that the VIP stays there if all tries fail. */
+static struct mono next_turn(const struct core *core, uint8_t vip)
+{
+    const uint64_t interval_ns = core->config.interval_ns;
+    const uint64_t extra_ns =
+        core->recoveries[vip].served_last ? LAST_TURN_NS + 2 * interval_ns : 0;
+    return mono_add(mono_max(core->now, holder_may_recover_until(core, vip)),
+                    interval_ns + extra_ns);
+}
+
+static void await_turn(struct core *core, uint8_t vip)
+{
+    struct recovery *recovery = &core->recoveries[vip];
+    const uint64_t failures = health_failures(core).old & group_checks(core, vip);
+    if (failures == 0 || !recovery->has_try || !is_outage(core, vip) || !could_serve(core, vip)) {
+        recovery->turn = MONO_NEVER;
+    } else if (recovery->turn.ns == MONO_NEVER.ns) {
+        recovery->turn = next_turn(core, vip);
+    } else if (mono_reached(core->now, recovery->turn) && !core->has_backlog) {
+        recovery->turn = MONO_NEVER;
+        recovery->checks = failures;
+    }
+}
+
+/* A try counts once a check has a result. One that is called off before then can be repeated. */
+static void follow_try(struct core *core, uint8_t vip)
+{
+    struct recovery *recovery = &core->recoveries[vip];
+    if ((recovery->checks & ~core->retried_checks) != 0)
+        use_up_try(core, vip);
+    recovery->checks &= core->retried_checks & holder_only_checks(core, vip);
+    if (has_other_healthy_holder(core, vip) ||
+        (core->arbiters[vip].state != VIP_HOLDING && !could_serve(core, vip)))
+        recovery->checks = 0;
+}
+
+static void reset(struct recovery *recovery)
+{
+    *recovery =
+        (struct recovery){.holder = NODE_NONE, .healthy_since = MONO_NEVER, .turn = MONO_NEVER};
+}
+
+bool recovery_step(struct core *core)
+{
+    uint64_t checks = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (holder_only_checks(core, vip) == 0)
+            continue;
+        renew_try(core, vip);
+        follow_holder(core, vip);
+        if (core->recoveries[vip].checks != 0)
+            follow_try(core, vip);
+        else
+            await_turn(core, vip);
+        checks |= core->recoveries[vip].checks;
+    }
+    return health_set_retried(core, checks);
+}
+
+struct mono recovery_deadline(const struct core *core)
+{
+    struct mono deadline = MONO_NEVER;
+    for (uint8_t vip = 0; core->config.holder_only != 0 && vip < core->config.vip_count; vip++)
+        deadline = mono_min(deadline, core->recoveries[vip].turn);
+    return deadline;
+}
+
+void recovery_reload(struct core *core, const struct core_reload *reload)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        struct recovery *recovery = &core->recoveries[vip];
+        if ((reload->vips & BIT(vip)) != 0 || holder_only_checks(core, vip) == 0)
+            reset(recovery);
+        recovery->holder = node_after_reload(reload, recovery->holder);
+    }
+}
+
+enum vip_ready recovery_readiness(const struct core *core, uint8_t vip)
+{
+    if (core->retried_checks == 0 || (core->retried_checks & group_checks(core, vip)) == 0)
+        return VIP_READY_YES;
+    if (!health_fails_open(core, vip))
+        return VIP_READY_NO;
+    return has_other_healthy_holder(core, vip) ? VIP_READY_VACANT : VIP_READY_YES;
+}

@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: MIT
+/* When a standby with an old holder_only failure tries again, and when it must not [SPEC R166]. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdlib.h>
+
+#include "recovery_site.h"
+
+#define FAILOVER_S 4
+
+/* In order of priority. */
+enum {
+    A,
+    B,
+    C
+};
+
+static int begin(void **state)
+{
+    struct site *site = calloc(1, sizeof *site);
+
+    if (site == NULL) {
+        return -1;
+    }
+    site->config = (struct cluster_config){
+        .node_count = 2, .preempt = true, .fail_open = true, .priority = {200, 150, 100}};
+    *state = site;
+    return 0;
+}
+
+static int end(void **state)
+{
+    struct site *site = *state;
+
+    cluster_free(site->cluster);
+    free(site);
+    return 0;
+}
+
+static void break_service(struct site *site, uint8_t node)
+{
+    site->nodes[node].service = HANGS;
+    site_run(site, FAILOVER_S);
+}
+
+/* The service breaks on every node but the last, which then serves for a minute. */
+static void start_with_failed_standbys(struct site *site)
+{
+    site_start(site);
+    for (uint8_t node = 0; node + 1 < site->config.node_count; node++) {
+        break_service(site, node);
+    }
+    site_run(site, GOOD_MINUTE_S);
+    assert_true(site_is_served(site));
+    site->moves[0] = site->moves[1] = 0;
+}
+
+static void expect_no_move(struct site *site)
+{
+    site_run(site, GOOD_MINUTE_S);
+    assert_int_equal(site->moves[site->vip], 0);
+    assert_true(site_warns_of(site, A));
+}
+
+static void expect_server(const struct site *site, uint8_t node)
+{
+    assert_int_equal(site_holder(site), node);
+    assert_true(site_is_served(site));
+}
+
+static void test_only_the_standby_that_gets_the_vip_loses_its_warning(void **state)
+{
+    struct site *site = *state;
+
+    site->config.node_count = 3;
+    start_with_failed_standbys(site);
+    site->nodes[A].service = site->nodes[B].service = WORKS;
+    expect_no_move(site);
+    break_service(site, C);
+    expect_server(site, A);
+    assert_false(site_warns_of(site, A));
+    assert_true(site_warns_of(site, B));
+}
+
+static void test_a_healthy_standby_goes_first(void **state)
+{
+    struct site *site = *state;
+
+    site->config.node_count = 3;
+    site->config.preempt_delay_ns = 60 * NS_PER_M;
+    site_start(site);
+    break_service(site, A);
+    site_run(site, GOOD_MINUTE_S);
+    break_service(site, B);
+    expect_server(site, C);
+    assert_int_equal(site->moves[0], 2);
+}
+
+static void test_a_healthy_standby_that_is_drained_prevents_no_try(void **state)
+{
+    struct site *site = *state;
+
+    site->config.node_count = 3;
+    site_start(site);
+    cluster_drain_vips(site->cluster, C, 1);
+    break_service(site, A);
+    site->nodes[A].service = WORKS;
+    site_run(site, GOOD_MINUTE_S);
+    break_service(site, B);
+    expect_server(site, A);
+}
+
+static void test_a_drained_node_does_not_try(void **state)
+{
+    struct site *site = *state;
+
+    start_with_failed_standbys(site);
+    cluster_drain_vips(site->cluster, A, 1);
+    break_service(site, B);
+    expect_no_move(site);
+}
+
+static void test_a_node_tries_only_once_its_other_checks_pass(void **state)
+{
+    struct site *site = *state;
+
+    start_with_failed_standbys(site);
+    site->nodes[A] = (struct site_node){.service = WORKS, .fails_ordinary_check = true};
+    break_service(site, B);
+    expect_no_move(site);
+    site->nodes[A].fails_ordinary_check = false;
+    site_run(site, FAILOVER_S);
+    expect_server(site, A);
+}
+
+static void test_a_node_tries_only_once_its_checker_runs(void **state)
+{
+    struct site *site = *state;
+
+    start_with_failed_standbys(site);
+    site_stall_checker(site, A, true);
+    break_service(site, B);
+    expect_no_move(site);
+    site_stall_checker(site, A, false);
+    site_run(site, 1);
+    assert_int_equal(site_holder(site), A);
+    site_stall_checker(site, A, true);
+    site_stall_checker(site, A, false);
+    assert_true(site_warns_of(site, A));
+}
+
+static void test_a_shared_backend_that_recovers_first_on_the_standby_moves_nothing(void **state)
+{
+    struct site *site = *state;
+
+    start_with_failed_standbys(site);
+    site->nodes[B].fails_ordinary_check = true;
+    site_run(site, 1);
+    site->nodes[A].fails_ordinary_check = true;
+    site_run(site, 10);
+    site->nodes[A].fails_ordinary_check = site->nodes[B].fails_ordinary_check = false;
+    expect_no_move(site);
+}
+
+static void test_without_fail_open_nobody_tries(void **state)
+{
+    struct site *site = *state;
+
+    site->config.fail_open = false;
+    start_with_failed_standbys(site);
+    break_service(site, B);
+    expect_no_move(site);
+    assert_int_equal(cluster_holders(site->cluster, 0), 0);
+}
+
+static void cut_off(struct site *site, uint8_t node, bool is_cut)
+{
+    cluster_block_port(site->cluster, node, CLUSTER_ALL_VIPS, is_cut);
+    site_run(site, 5);
+}
+
+static void test_a_failed_node_takes_nothing_after_it_was_cut_off(void **state)
+{
+    struct site *site = *state;
+
+    start_with_failed_standbys(site);
+    cut_off(site, A, true);
+    cut_off(site, A, false);
+    expect_server(site, B);
+    assert_true(site_warns_of(site, A));
+}
+
+static void test_the_failure_returns_if_a_try_is_interrupted(void **state)
+{
+    struct site *site = *state;
+
+    start_with_failed_standbys(site);
+    break_service(site, B);
+    assert_int_equal(site_holder(site), A);
+    site->nodes[B].service = WORKS;
+    cluster_link(site->cluster, A, false);
+    site_run(site, 5);
+    expect_server(site, B);
+    site->moves[0] = 0;
+    cluster_link(site->cluster, A, true);
+    expect_no_move(site);
+}
+
+static void test_a_node_that_is_cut_off_during_its_try_yields_to_a_working_one(void **state)
+{
+    struct site *site = *state;
+
+    start_with_failed_standbys(site);
+    break_service(site, B);
+    site->nodes[B].service = WORKS;
+    cut_off(site, A, true);
+    cut_off(site, A, false);
+    expect_server(site, B);
+    assert_true(site_warns_of(site, A));
+}
+
+static void test_the_successor_of_a_dead_holder_gets_time_to_start(void **state)
+{
+    struct site *site = *state;
+
+    site->config.node_count = 3;
+    start_with_failed_standbys(site);
+    site->nodes[A].service = STARTS_SLOWLY;
+    cluster_crash(site->cluster, C);
+    site_run(site, GOOD_MINUTE_S);
+    expect_server(site, A);
+    assert_int_equal(site->moves[0], 1);
+}
+
+static void test_a_broken_successor_of_a_dead_holder_is_replaced(void **state)
+{
+    struct site *site = *state;
+
+    site->config.node_count = 3;
+    start_with_failed_standbys(site);
+    site->nodes[B].service = WORKS;
+    cluster_crash(site->cluster, C);
+    site_run(site, TRY_S);
+    expect_server(site, B);
+}
+
+static void test_a_try_leaves_another_vip_of_the_check_with_its_working_holder(void **state)
+{
+    struct site *site = *state;
+
+    site->layout = SHARED_CHECK;
+    start_with_failed_standbys(site);
+    site->nodes[B].fails_ordinary_check = true;
+    site_run(site, GOOD_MINUTE_S);
+    assert_int_equal(site->moves[1], 1);
+    assert_int_equal(site->moves[0], 0);
+}
+
+static void test_a_try_takes_no_other_vip_that_lacks_fail_open(void **state)
+{
+    struct site *site = *state;
+
+    site->layout = SHARED_CHECK;
+    site->is_first_vip_closed = true;
+    start_with_failed_standbys(site);
+    break_service(site, B);
+    assert_int_equal(site_holder(site), A);
+    assert_int_equal(cluster_holders(site->cluster, 0), 0);
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_only_the_standby_that_gets_the_vip_loses_its_warning),
+        TEST(test_a_healthy_standby_goes_first),
+        TEST(test_a_healthy_standby_that_is_drained_prevents_no_try),
+        TEST(test_a_drained_node_does_not_try),
+        TEST(test_a_node_tries_only_once_its_other_checks_pass),
+        TEST(test_a_node_tries_only_once_its_checker_runs),
+        TEST(test_a_shared_backend_that_recovers_first_on_the_standby_moves_nothing),
+        TEST(test_without_fail_open_nobody_tries),
+        TEST(test_a_failed_node_takes_nothing_after_it_was_cut_off),
+        TEST(test_the_failure_returns_if_a_try_is_interrupted),
+        TEST(test_a_node_that_is_cut_off_during_its_try_yields_to_a_working_one),
+        TEST(test_the_successor_of_a_dead_holder_gets_time_to_start),
+        TEST(test_a_broken_successor_of_a_dead_holder_is_replaced),
+        TEST(test_a_try_leaves_another_vip_of_the_check_with_its_working_holder),
+        TEST(test_a_try_takes_no_other_vip_that_lacks_fail_open),
+    };
+    return cmocka_run_group_tests_name("core_recovery", tests, NULL, NULL);
+}

@@ -134,7 +134,8 @@ static void exit_with_error(struct checker *checker)
 static void follow_services(struct checker *checker)
 {
     const struct services *services = &checker->programs.services;
-    const struct holding holding = {services_held(services), services_starting(services)};
+    const struct holding holding = {services_held(services), services_starting(services),
+                                    services_failed(services)};
 
     report_stops(checker);
     unit_watch_update(&checker->programs.unit_watch);
@@ -161,6 +162,7 @@ static bool on_engine_message(void *arg)
         tasks_run_now(&checker->tasks, call->check);
     else
         hook_call(&checker->programs.hook, call);
+    checker->tasks.hook_runs = hook_state(&checker->programs.hook) == HOOK_RUNS;
     channel_pause(&checker->engine, hook_state(&checker->programs.hook) != HOOK_IDLE);
     return true;
 }
@@ -183,6 +185,7 @@ static void pause_while_hook_runs(void *arg)
     struct checker *checker = arg;
     const enum hook_state state = hook_state(&checker->programs.hook);
 
+    checker->tasks.hook_runs = state == HOOK_RUNS;
     if (checker->engine_done)
         exit_when_done(checker);
     else if (checker->is_retiring && state != HOOK_RUNS)

@@ -22,11 +22,13 @@ struct http_check {
     struct trust_watch ca;
 };
 
+/* In the start period, the last good response came from the service's old run. */
 static bool is_within_grace(const struct task *task, uint64_t at_ns)
 {
     const struct http_check *http = task->state;
 
-    return http->passed_ns != 0 && at_ns - http->passed_ns < task->check->grace_ns;
+    return http->passed_ns != 0 && at_ns - http->passed_ns < task->check->grace_ns &&
+           !task_is_in_start_period(task);
 }
 
 /* If the response fails the check, ends the run and returns true. */

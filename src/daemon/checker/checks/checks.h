@@ -15,6 +15,7 @@ struct watchers;
 struct holding {
     uint32_t held;     /* the VIP is on this host */
     uint32_t starting; /* its units are being started */
+    uint32_t failed;   /* its units have failed to start */
 };
 
 struct tasks {
@@ -25,6 +26,7 @@ struct tasks {
     int gateway;                      /* socket to the gateway process */
     struct task *running[CHECKS_MAX]; /* indexed like `conf.checks` */
     struct task *ended;               /* list of tasks that are waiting to be freed */
+    bool hook_runs;                   /* the hook or a notify script is running */
 };
 
 /* Ends the tasks of removed checks and starts those of new ones; unchanged checks keep their

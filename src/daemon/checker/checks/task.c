@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "checks/task.h"
 
+#include "common/bits.h"
 #include "common/span.h"
 #include "conf/pause.h"
 
@@ -37,7 +38,7 @@ static void start_in(struct task *task, uint64_t wait_ms)
     (void)uv_timer_start(&task->due, on_due, wait_ms, 0);
 }
 
-static bool is_in_start_period(const struct task *task)
+bool task_is_in_start_period(const struct task *task)
 {
     return task->takeover_ns != 0 && uv_hrtime() - task->takeover_ns < task->check->start_period_ns;
 }
@@ -48,7 +49,7 @@ static bool is_in_start_period(const struct task *task)
 static uint64_t interval_ns(const struct task *task)
 {
     const uint64_t interval_ns = task->check->interval_ns;
-    const bool rises = (!task->has_risen && task->pass_count > 0) || is_in_start_period(task);
+    const bool rises = (!task->has_risen && task->pass_count > 0) || task_is_in_start_period(task);
 
     return rises && interval_ns > RISE_INTERVAL_NS ? RISE_INTERVAL_NS : interval_ns;
 }
@@ -62,14 +63,20 @@ void task_schedule_next(struct task *task)
     start_in(task, past_ns < wait_ns ? (wait_ns - past_ns) / NS_PER_MS : 0);
 }
 
-/* Returns the outcome to report. While units are starting, a success may come from their previous
- * run, which is still stopping after a quick move back. It then does not end the start period. */
+/* Is systemctl, the hook or a notify script still at work? After a quick move back, a success may
+ * then come from the service's old run, which is still stopping. */
+static bool is_service_changing(const struct task *task)
+{
+    return task->holding.starting != 0 || task->all->hook_runs;
+}
+
+/* Returns the outcome to report. Only a success of the service's new run ends the start period. */
 static enum ipc_outcome apply_start_period(struct task *task, enum ipc_outcome outcome)
 {
-    if (outcome == IPC_OUTCOME_OK && task->holding.starting == 0)
+    if (outcome == IPC_OUTCOME_OK && !task->may_test_old_run && !is_service_changing(task))
         task->takeover_ns = 0;
     const bool has_failed = outcome != IPC_OUTCOME_OK && outcome != IPC_OUTCOME_UNKNOWN;
-    return has_failed && is_in_start_period(task) ? IPC_OUTCOME_STARTING : outcome;
+    return has_failed && task_is_in_start_period(task) ? IPC_OUTCOME_STARTING : outcome;
 }
 
 void task_report(struct task *task, enum ipc_outcome outcome, const char *detail)
@@ -144,6 +151,7 @@ static void on_due(uv_timer_t *timer)
 
     task->running = true;
     task->is_overdue = false;
+    task->may_test_old_run = is_service_changing(task);
     task_set_timeout_result(task, IPC_OUTCOME_FAILED, "timed out after %" PRIu64 " ms",
                             task_timeout_ms(task));
     task->started_ns = uv_hrtime();
@@ -172,6 +180,16 @@ void task_run_now(struct task *task)
         start_in(task, 0);
 }
 
+/* Do the VIPs keep a holder if the check fails on every node? */
+static bool fails_open(const struct task *task)
+{
+    EACH_BIT (vip, conf_check_vips(task->conf, task->check))
+        EACH_BIT (other, conf_vip_group(task->conf, vip))
+            if (!task->conf->vips[other].fail_open)
+                return false;
+    return true;
+}
+
 void task_follow(struct task *task, struct holding holding)
 {
     const struct holding before = task->holding;
@@ -179,6 +197,10 @@ void task_follow(struct task *task, struct holding holding)
     task->holding = holding;
     if ((holding.held & ~before.held) != 0 || (holding.starting & ~before.starting) != 0)
         task->takeover_ns = uv_hrtime();
+    /* Without fail_open, the start's retry must get its chance: after a power cut, the first start
+     * may fail on every node. */
+    if ((holding.failed & ~before.failed) != 0 && fails_open(task))
+        task->takeover_ns = 0;
     if (before.starting != 0 && holding.starting == 0)
         task_run_now(task);
 }

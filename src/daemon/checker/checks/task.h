@@ -45,7 +45,8 @@ struct task {
     char timeout_detail[IPC_DETAIL_MAX];
     bool reports_swarm;
     struct holding holding; /* holder_only: of the check's VIPs */
-    uint64_t takeover_ns;   /* holder_only: when the start period began; 0 after a success */
+    uint64_t takeover_ns;   /* holder_only: when the start period began; 0 if it was ended */
+    bool may_test_old_run;  /* holder_only: the run began while the service was changing */
     struct task *next;      /* in the list of ended tasks */
 };
 
@@ -59,8 +60,9 @@ const char *task_target(const struct task *task);
 uint64_t task_timeout_ms(const struct task *task);
 
 /* Tells a holder_only check the state of its VIPs. A takeover, or a start of their units, begins
- * the start period [SPEC R165]. */
+ * the start period, and a failed start may end it [SPEC R165]. */
 void task_follow(struct task *task, struct holding holding);
+bool task_is_in_start_period(const struct task *task);
 
 /* Starts a run now, unless one is in progress. */
 void task_run_now(struct task *task);

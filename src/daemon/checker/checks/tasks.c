@@ -143,8 +143,9 @@ static int follow_check(struct tasks *tasks, const struct ipc_setup *setup, unsi
             return -ENOMEM;
         configure(tasks, tasks->running[index], setup, index);
     }
-    task_follow(tasks->running[index],
-                (struct holding){holding.held & vips, holding.starting & vips});
+    task_follow(
+        tasks->running[index],
+        (struct holding){holding.held & vips, holding.starting & vips, holding.failed & vips});
     return 0;
 }
 

@@ -327,15 +327,31 @@ bool services_has_started(const struct service *service)
     return service->wanted && service->spawn == NULL && !service->failed;
 }
 
-void services_list_started(const struct services *services, uint32_t ret[static VIPS_MAX])
+/* A retry does not count, or a unit that never starts would never fail its check. */
+static bool is_starting(const struct service *service)
 {
+    return service->wanted && service->spawn != NULL && !service->failed;
+}
+
+static bool has_failed_to_start(const struct service *service)
+{
+    return service->wanted && service->failed;
+}
+
+/* Returns a bit for each VIP whose service meets the condition. */
+static uint32_t find_vips(const struct services *services,
+                          bool (*condition)(const struct service *))
+{
+    uint32_t ret = 0;
+
     for (unsigned i = 0; i < VIPS_MAX; i++) {
         const struct service *service = &services->all[i];
-        const int vip = conf_vip_index(&services->setup->conf, service->vip);
+        const int vip =
+            condition(service) ? conf_vip_index(&services->setup->conf, service->vip) : -1;
 
-        if (vip >= 0 && services_has_started(service))
-            ret[vip] = service->units_hash;
+        ret |= vip >= 0 ? UINT32_C(1) << vip : 0;
     }
+    return ret;
 }
 
 uint32_t services_held(const struct services *services)
@@ -350,17 +366,12 @@ uint32_t services_held(const struct services *services)
 
 uint32_t services_starting(const struct services *services)
 {
-    uint32_t ret = 0;
+    return find_vips(services, is_starting);
+}
 
-    for (unsigned i = 0; i < VIPS_MAX; i++) {
-        const struct service *service = &services->all[i];
-        /* A retry does not count, or a unit that never starts would never fail its check. */
-        const bool is_starting = service->wanted && service->spawn != NULL && !service->failed;
-        const int vip = is_starting ? conf_vip_index(&services->setup->conf, service->vip) : -1;
-
-        ret |= vip >= 0 ? UINT32_C(1) << vip : 0;
-    }
-    return ret;
+uint32_t services_failed(const struct services *services)
+{
+    return find_vips(services, has_failed_to_start);
 }
 
 /* Hashes the VIP's list of units. Their order matters, as it does to systemctl. */
@@ -371,6 +382,14 @@ static uint32_t hash_units(const struct conf *conf, const struct conf_vip *vip)
     for (unsigned i = 0; i < vip->services.count; i++)
         hash = hash * 31 + name_id(conf_word(conf, &vip->services, i));
     return hash;
+}
+
+void services_list_started(const struct services *services, uint32_t ret[static VIPS_MAX])
+{
+    const struct conf *conf = &services->setup->conf;
+
+    EACH_BIT (vip, find_vips(services, services_has_started))
+        ret[vip] = hash_units(conf, &conf->vips[vip]);
 }
 
 /* Returns the VIP's entry, else an unused one, else NULL. */
@@ -457,6 +476,8 @@ static void follow_vip(struct services *services, const struct conf_vip *section
     (void)snprintf(service->vip, sizeof(service->vip), "%s", section->name);
     service->units_hash = hash_units(&setup->conf, section);
     service->wanted = wanted;
+    if (wanted)
+        service->failed = false; /* this start is no retry, even if the last job has failed */
     if (wanted && !services->has_followed && service->units_hash != 0 &&
         services->newest.started[section - setup->conf.vips] == service->units_hash)
         adopt(service);

@@ -9,6 +9,8 @@ from lab.hooks import Systemd
 
 OTHER_VIP = "10.77.0.101"
 SEVERAL_RUNS = 1  # seconds; more than `fall` runs of the check
+QUICK = {"start_period": "500ms", "timeout": "500ms"}
+NEW_TRY = 8  # seconds; with QUICK, a holder that is healthy for this long renews every node's try
 
 
 class Pair:
@@ -221,3 +223,59 @@ def test_a_peer_of_the_previous_release_takes_over(make_cluster):
     pair.stop_serving("n1")
     cluster.settle("n2")
     pair.stays_on("n2")
+
+
+@pytest.mark.parametrize("peer", ["this", pytest.param("previous", marks=pytest.mark.skipif(
+    earlier.missing() is not None, reason=f"{earlier.missing()}"))])
+@timing.sensitive()
+def test_a_failed_standby_tries_again_when_no_node_is_healthy(make_cluster, peer):
+    pair = Pair(make_cluster, QUICK)
+    if peer == "previous":
+        pair.cluster["n2"].programs = earlier.programs()
+    cluster = pair.start()
+    pair.fail_over()
+    pair.serve("n1")
+    cluster.quiet(NEW_TRY, lambda: cluster.holders() == {"n2"})
+    pair.stop_serving("n2")
+    cluster.settle("n1")
+    pair.wait_passing("n1")
+    assert "tries again" in cluster["n1"].log_text()
+
+
+@pytest.mark.parametrize("fail_open", [True, False])
+@timing.sensitive()
+def test_a_failed_start_ends_the_start_period_only_with_fail_open(make_cluster, fail_open):
+    pair = Pair(make_cluster, vip={"web": {"service": ["app.service"], "fail_open": fail_open}})
+    cluster = pair.cluster
+    for node in cluster.nodes.values():
+        Systemd(node)
+    (cluster["n1"].directory / "systemctl").write_text('#!/bin/sh\n[ "$2" != start ]\n')
+    pair.serve("n2")
+    cluster.start()
+    cluster.wait_until(lambda: "cannot start" in cluster["n1"].log_text(), "the start fails")
+    if fail_open:
+        cluster.wait_holder("n2", seconds=15)  # well within start_period
+    else:
+        cluster.settle("n1")
+        pair.stays_on("n1")
+
+
+@timing.sensitive()
+def test_a_success_while_the_hook_stops_the_service_does_not_end_the_start_period(make_cluster):
+    pair = Pair(make_cluster)
+    stopping = pair.cluster.directory / "stopping"
+    pair.configure("n1", hook_timeout="1m",
+                   hook=["/bin/sh", "-c", f"while [ -e {stopping} ]; do sleep 0.02; done"])
+    cluster = pair.start()
+    stopping.touch()
+    for command, holder in ("drain", "n2"), ("undrain", "n1"):
+        assert cluster["n1"].tool(command).returncode == 0
+        cluster.settle(holder)
+    pair.stays_on("n1")
+    pair.stop_serving("n1")
+    stopping.unlink()
+    pair.stays_on("n1")
+    pair.serve("n1")
+    pair.wait_passing("n1")
+    pair.stop_serving("n1")
+    cluster.wait_holder("n2", seconds=15)  # well within start_period

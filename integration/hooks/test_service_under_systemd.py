@@ -2,6 +2,7 @@
 """nginx as the `service` of a VIP, on two hosts with a systemd of their own, as CONFIGURE.md
 describes it. Run by `scripts/test --long systemd`."""
 import re
+import subprocess
 
 import pytest
 
@@ -106,6 +107,42 @@ def test_clients_are_served_again_and_the_printed_remedy_works(make_site, fault,
     site.follow_remedy("n2")
     site.wait_served("n1", seconds=40)
     site.wait_level("ok")
+
+
+def test_a_crash_fails_over_to_a_node_whose_nginx_was_restarted_under_load(make_site):
+    """An upgrade restarts nginx, which refuses clients while it waits for an open download."""
+    site = make_site()
+    site.sh("n1", "truncate -s 1G /var/www/html/large")
+    with subprocess.Popen(site.client.ns.command(
+            "curl", "-s", "-m15", "--noproxy", "*", "--limit-rate", "100k", "-o", "/dev/null",
+            f"{VIP}/large")):
+        site.stays_ok(1)
+        site.sh("n1", "systemctl restart --no-block nginx")
+        site.wait_served("n2")
+        site.cluster.quiet(60, lambda: site.cluster.holders() == {"n2"})
+
+    def crash():
+        site.sh("n2", "systemctl kill -s KILL nginx")
+        site.wait_served("n1")
+
+    outage = http_client.longest_outage(site.client, VIP, crash)
+    print(f"outage: {outage:.2f} s")
+    assert outage < 5
+
+
+def test_a_preferred_node_whose_unit_cannot_start_soon_returns_the_vip(make_site):
+    site = make_site()
+    site.sh("n1", "systemctl stop vipgossipd; echo nonsense >/etc/nginx/conf.d/broken.conf")
+    site.wait_served("n2")
+
+    def come_back():
+        site.sh("n1", "systemctl start --no-block vipgossipd")
+        site.cluster.wait_holder("n1")
+        site.wait_served("n2")
+
+    outage = http_client.longest_outage(site.client, VIP, come_back)
+    print(f"outage: {outage:.2f} s")
+    assert outage < 5
 
 
 def test_a_slow_start_and_planned_moves_are_no_failure(make_site):

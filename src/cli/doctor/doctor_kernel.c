@@ -147,8 +147,9 @@ static bool is_in_user_namespace(const struct doctor *doctor)
            strstr(map, " 4294967295") == NULL;
 }
 
-/* A container that asks for more than its Docker may grant does not start. So the advice is the
- * usual limit unless that has proved too low, and in a user namespace it concerns the host. */
+/* Advises raising the limit on locked memory. A container fails to start if it requests more than
+ * Docker may grant, so the larger value is advised only if the usual one has proved too low. In a
+ * user namespace, only the host can raise the limit. */
 static void advise_memory_limit(const struct doctor *doctor, struct doctor_line *line)
 {
     const unsigned long bytes = read_engine_limit(doctor, "Max locked memory") < MEMLOCK_USUAL_BYTES
@@ -276,7 +277,8 @@ void doctor_conntrack(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "connection tracking is not in use");
     } else if (count >= max / 10 * 9) {
         doctor_say(line, DOCTOR_FAIL,
-                   "the conntrack table is almost full (%ld of %ld); a full table drops heartbeats",
+                   "the conntrack table is almost full (%ld of %ld); a full table drops "
+                   "new connections, even while heartbeats still pass",
                    count, max);
         doctor_remedy(line, "Run 'sysctl -w net.netfilter.nf_conntrack_max=%ld'", max * 2);
     } else {

@@ -48,7 +48,8 @@ static void test_kernels_that_lack_something_are_told_what_that_costs(void **sta
     expect(patient, doctor_conntrack, DOCTOR_OK, "not in use", "");
     lay(patient, "/proc/sys/net/netfilter/nf_conntrack_count", "99\n");
     lay(patient, "/proc/sys/net/netfilter/nf_conntrack_max", "100\n");
-    expect(patient, doctor_conntrack, DOCTOR_FAIL, "99 of 100", "nf_conntrack_max=200");
+    expect(patient, doctor_conntrack, DOCTOR_FAIL,
+           "(99 of 100); a full table drops new connections", "nf_conntrack_max=200");
 }
 
 static void test_unit_that_is_not_enabled_is_a_warning(void **state)

@@ -145,24 +145,35 @@ static void print_holder(const struct snapshot_vip *vip, FILE *line)
     (void)fprintf(line, " for %s", duration_from_ms(vip->since_ms).text);
 }
 
+static size_t count_held(const struct snapshot *facts)
+{
+    size_t ret = 0;
+
+    EACH_VIP (vip, facts)
+        ret += vip->holder != NULL;
+    return ret;
+}
+
 static void print_holders(const struct snapshot *facts, FILE *line)
 {
     const size_t count = snapshot_count_vips(facts);
     const char *separator = "";
-    size_t held = 0;
+    const size_t held = count_held(facts);
 
-    EACH_VIP (vip, facts) {
-        held += vip->holder != NULL;
-        if (count > VIPS_NAMED_MAX)
-            continue;
-        (void)fputs(separator, line);
-        print_holder(vip, line);
-        separator = ", ";
-    }
-    if (count > VIPS_NAMED_MAX)
+    if (facts->starting && held == 0) {
+        (void)fprintf(line, "%s waits for its peers before it claims a VIP",
+                      snapshot_text_or(facts->node, "this node"));
+    } else if (count > VIPS_NAMED_MAX) {
         (void)fprintf(line, "%zu of %zu VIPs held", held, count);
-    else if (count == 0 && facts->vips_count > 0)
+    } else if (count == 0 && facts->vips_count > 0) {
         (void)fputs("no container requests an address", line);
+    } else {
+        EACH_VIP (vip, facts) {
+            (void)fputs(separator, line);
+            print_holder(vip, line);
+            separator = ", ";
+        }
+    }
 }
 
 /* Prints a line such as "OK: ingress held by swarm-1 for 2 h 3 m; swarm-3 left". */

@@ -128,17 +128,21 @@ static bool seems_prepared(const struct snapshot *facts)
     return facts->nodes_count > 1;
 }
 
-struct advice_text advice_clear_failure(const struct snapshot *facts, const char *node)
+struct advice_text advice_clear_failure(const struct snapshot *facts,
+                                        const struct snapshot_check *check, const char *node)
 {
     const struct snapshot_node *named = snapshot_node(facts, node);
     const bool is_drained = named->drained == TRUTH_YES || named->drained_vips.count > 0;
+    const bool may_retry = check->weight == 0 && !is_drained;
 
     return advice_format(
         "repair the checked service on %s, but leave it stopped; then%s %s. The check "
-        "runs only on the holder, so its failure lasts until that, a restart of the "
-        "daemon, or a success when the node holds the VIP again",
+        "runs only on the holder, so it cannot detect the repair%s",
         node, is_drained ? ", once the node's drain may end too," : "",
-        advice_run(facts, RUN_TOOL("undrain"), node).text);
+        advice_run(facts, RUN_TOOL("undrain"), node).text,
+        may_retry ? ". Only with fail_open does a standby try again by itself: once per "
+                    "outage, when no node is healthy"
+                  : "");
 }
 
 struct advice_text advice_migrate(const struct snapshot *facts)

@@ -129,7 +129,7 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
                  is_recovering ? "is recovering" : "failed", view->self, check->detail);
     problems_blame_check(view, check->name);
     if (check->running == TRUTH_NO)
-        problems_remedy(view, "%s", advice_clear_failure(view->facts, view->self).text);
+        problems_remedy(view, "%s", advice_clear_failure(view->facts, check, view->self).text);
     else if (is_recovering)
         problems_remedy(view, "wait until it has passed `rise` times in a row");
     else if (problems_remedy_for_ping(check) != NULL)

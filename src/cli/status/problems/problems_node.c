@@ -460,13 +460,14 @@ static int64_t find_failed_weight(const struct view *view, const struct snapshot
     return 0;
 }
 
-/* Returns whether the node's failed check is one that no longer runs there. */
-static bool failed_as_holder(const struct view *view, const struct snapshot_node *node)
+/* Returns the node's failed check if it no longer runs there, or else NULL. */
+static const struct snapshot_check *find_idle_failure(const struct view *view,
+                                                      const struct snapshot_node *node)
 {
     EACH_CHECK (check, view->facts)
         if (snapshot_equals(check->name, node->failed_check))
-            return check->holder_only && !holds_checked_vip(view, node, check);
-    return false;
+            return check->holder_only && !holds_checked_vip(view, node, check) ? check : NULL;
+    return NULL;
 }
 
 /* A node that is cut off from one VIP's network reports the rest of that group as unhealthy. */
@@ -507,8 +508,10 @@ void problems_find_health(const struct view *view, const struct snapshot_node *n
                      node->failed_check != NULL ? " failed" : "");
         problems_blame_check(view, node->failed_check);
     }
-    if (failed_as_holder(view, node))
-        problems_remedy(view, "%s", advice_clear_failure(view->facts, node->name).text);
+    const struct snapshot_check *idle = find_idle_failure(view, node);
+
+    if (idle != NULL)
+        problems_remedy(view, "%s", advice_clear_failure(view->facts, idle, node->name).text);
     else
         problems_remedy(view, "%s, and fix the check%s that it names",
                         advice_run(view->facts, RUN_STATUS, node->name).text,

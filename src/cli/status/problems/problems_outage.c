@@ -38,11 +38,11 @@ static struct advice_text advise_repair(const struct view *view, const struct sn
     if (check != NULL && problems_remedy_for_ping(check) != NULL)
         return advice_format("%s", problems_remedy_for_ping(check));
     if (check != NULL && check->holder_only && vip->holder == NULL)
-        return advice_clear_failure(view->facts, ADVICE_EACH);
+        return advice_clear_failure(view->facts, check, ADVICE_EACH);
     if (check != NULL && check->holder_only)
         return advice_format(
             "repair the checked service on %s, and start it there. If it is repaired on another "
-            "node, %s",
+            "node, leave it stopped, and %s",
             node, advice_run(view->facts, RUN_TOOL("undrain"), "that node").text);
     if (check != NULL && check->ok == TRUTH_NO && check->decides != TRUTH_NO &&
         check->detail != NULL)

@@ -59,7 +59,8 @@ void advice_print_footnote(const struct snapshot *facts, FILE *out);
 struct advice_text advice_undrain(const struct snapshot *facts, const struct snapshot_node *node,
                                   const char *vip);
 /* Advises ending the failure of a holder_only check on a node that no longer runs it. */
-struct advice_text advice_clear_failure(const struct snapshot *facts, const char *node);
+struct advice_text advice_clear_failure(const struct snapshot *facts,
+                                        const struct snapshot_check *check, const char *node);
 /* Advises the remaining steps of a migration from keepalived. */
 struct advice_text advice_migrate(const struct snapshot *facts);
 /* Returns "run 'systemctl restart vipgossipd' on NODE", or its equivalent for a container. */

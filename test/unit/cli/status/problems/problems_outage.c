@@ -22,6 +22,7 @@
 #define FAILING   ALIVE ",'healthy':false,'failed_check':'web'"
 #define DRAINED   ALIVE ",'healthy':true,'drained':true"
 #define DEAD      "'state':'dead','last_heard_ms':9000"
+#define IDLE      "'holder_only':true,'running':false,"
 #define FAILED    "'ok':false,'detail':'refused'"
 
 /* The keys of each object, as JSON with ' for ". */
@@ -32,7 +33,7 @@ struct row {
     const char *check;
     bool is_isolated;
     const char *codes; /* each followed by a space; "!" marks CRITICAL, and "~" a folded one */
-    const char *first; /* part of "TEXT: REMEDY" */
+    const char *first; /* part of "TEXT: REMEDY\n" */
 };
 
 static void list_codes(const json_t *list, const char *mark, FILE *out)
@@ -69,7 +70,7 @@ static void assert_row(struct row row)
     const json_t *first = json_array_get(
         problems.status == STATUS_CRITICAL ? problems.critical : problems.warnings, 0);
 
-    (void)snprintf(text, sizeof(text), "%s: %s", json_field_text_or(first, "text", ""),
+    (void)snprintf(text, sizeof(text), "%s: %s\n", json_field_text_or(first, "text", ""),
                    json_field_text_or(first, "remedy", ""));
     if (row.first != NULL && strstr(text, row.first) == NULL)
         fail_msg("%s", text);
@@ -170,6 +171,28 @@ static void test_a_check_counts_only_where_it_shows_a_fault(void **state)
     ROW(.vip = SERVED ",'other_checks_on':['b']", .codes = "");
 }
 
+static void test_a_service_that_is_repaired_on_a_standby_stays_stopped(void **state)
+{
+    (void)state;
+    ROW(.vip = SERVED, .b = FAILING, .check = "'holder_only':true,'ok':true",
+        .codes = "node_unhealthy ", .first = "leave it stopped; then run 'vipgossip undrain' on b");
+    ROW(.vip = UNHEALTHY ",'verdict_check':'web'", .check = "'holder_only':true," FAILED,
+        .codes = "holder_unhealthy! check_failed!~ ", .first = "another node, leave it stopped");
+}
+
+static void test_no_retry_is_promised_with_a_weight_or_a_drain(void **state)
+{
+    const char *vip = "'holder':'b','holders':['b'],'verdict':'served'";
+    (void)state;
+
+    ROW(.vip = vip, .check = IDLE FAILED, .codes = "check_failed ",
+        .first = "Only with fail_open does a standby try again");
+    ROW(.vip = vip, .check = IDLE FAILED ",'weight':-5", .codes = "check_failed ",
+        .first = "the repair\n");
+    ROW(.vip = vip, .a = DRAINED, .check = IDLE FAILED, .codes = "check_failed ",
+        .first = "the repair\n");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -183,6 +206,8 @@ int main(void)
         cmocka_unit_test(test_failed_probes_alone_blame_neither_side),
         cmocka_unit_test(test_two_voters_are_told_to_add_a_witness),
         cmocka_unit_test(test_a_check_counts_only_where_it_shows_a_fault),
+        cmocka_unit_test(test_a_service_that_is_repaired_on_a_standby_stays_stopped),
+        cmocka_unit_test(test_no_retry_is_promised_with_a_weight_or_a_drain),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

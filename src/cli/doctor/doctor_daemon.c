@@ -139,7 +139,11 @@ static void say_problems(const struct doctor *doctor, const char *check, enum st
             continue;
         doctor_say(line, is_lesser ? line->result : results[status], "%s%s",
                    is_lesser ? "warning: " : "", json_field_text_or(problem, "text", "?"));
-        doctor_remedy(line, "%s", remedy[0] != '\0' ? remedy : "See the other findings");
+        if (remedy[0] != '\0')
+            doctor_remedy(line, "%s", remedy);
+        else
+            doctor_remedy(line, "See the other findings; if there are none, %s",
+                          advice_log(doctor->status, ADVICE_HERE).text);
     }
 }
 

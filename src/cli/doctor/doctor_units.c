@@ -145,14 +145,14 @@ static void check_unit(const struct doctor *doctor, const char *unit, struct doc
 
     if (strcmp(resolved_name(doctor, unit, target), "null") == 0) {
         doctor_say(line, DOCTOR_FAIL, "%s is masked", unit);
-        doctor_remedy(line, "Run 'systemctl unmask %s'", unit);
+        doctor_remedy(line, "Run 'systemctl unmask %s'", advice_quote_unit(unit).text);
     } else if (!is_installed(doctor, unit)) {
         doctor_say(line, DOCTOR_FAIL, "%s is not installed", unit);
         doctor_remedy(line, "Install it, or correct 'service' (see 'systemctl list-unit-files')");
     } else if (doctor_starts_at_boot(doctor, unit)) {
         doctor_say(line, DOCTOR_WARN,
                    "%s is enabled, so it also starts on nodes that do not hold the VIP", unit);
-        doctor_remedy(line, "Run 'systemctl disable %s'", unit);
+        doctor_remedy(line, "Run 'systemctl disable %s'", advice_quote_unit(unit).text);
     }
 }
 

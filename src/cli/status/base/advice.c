@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "status/advice.h"
 
+#include "common/array.h"
 #include "common/span.h"
 #include "ipc/control.h"
 #include "text/buffer.h"
@@ -97,6 +98,14 @@ void advice_print_footnote(const struct snapshot *facts, FILE *out)
                     out);
 }
 
+/* A shell would remove the backslash of an escaped character. */
+struct advice_text advice_quote_unit(const char *unit)
+{
+    const char *quote = strchr(unit, '\\') != NULL ? "\"" : "";
+
+    return advice_format("%s%s%s", quote, unit, quote);
+}
+
 struct advice_text advice_undrain(const struct snapshot *facts, const struct snapshot_node *node,
                                   const char *vip)
 {
@@ -187,6 +196,29 @@ struct advice_text advice_log(const struct snapshot *facts, const char *node)
 {
     return advise_on_node(facts, "read 'journalctl -u vipgossipd'",
                           "read the container's log (docker logs, or docker service logs)", node);
+}
+
+/* The status does not list the units, because the engine is not given their names. */
+struct advice_text advice_unit_log(const char *error, const char *node)
+{
+    static const char *const openings[] = {"Job for ", "A dependency job for ", "Failed to start ",
+                                           "Failed to stop "};
+
+    for (size_t i = 0; i < ARRAY_SIZE(openings); i++) {
+        if (strncmp(error, openings[i], strlen(openings[i])) != 0)
+            continue;
+        const char *start = error + strlen(openings[i]);
+        const char *end = strchr(start, ' ');
+
+        if (end == NULL) /* the name was truncated */
+            break;
+        const int length = (int)(end - start) - (end[-1] == ':' ? 1 : 0);
+        const struct advice_text unit = advice_format("%.*s", length, start);
+
+        return advice_format("read 'journalctl -u %s' on %s", advice_quote_unit(unit.text).text,
+                             node);
+    }
+    return advice_format("read 'journalctl -u UNIT' on %s for each unit of the VIP", node);
 }
 
 struct advice_text advice_apply(const struct snapshot *facts, const char *node)

@@ -275,26 +275,27 @@ static void judge_vacancy(const struct view *view, const struct snapshot_vip *vi
 static void judge_service(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_service *service = &vip->service;
+    const char *detail = snapshot_text_or(service->detail, "no reason given");
     const enum status status = vip->state == VIP_IS_HOLDING ? STATUS_CRITICAL : STATUS_WARNING;
 
     if (!snapshot_equals(service->state, "failed"))
         return;
     if (service->unit != NULL) {
-        /* A shell would remove the backslash of an escaped character. */
-        const char *quote = strchr(service->unit, '\\') != NULL ? "\"" : "";
-
         problems_add(view, PROBLEM(status, "service_failed"),
-                     "the service of VIP %s is down on %s: %s", vip->name, view->self,
-                     snapshot_text_or(service->detail, "no reason given"));
+                     "the service of VIP %s is down on %s: %s", vip->name, view->self, detail);
         problems_remedy(view,
                         "unless it was stopped on purpose, correct any error in its log, and run "
-                        "'systemctl start %s%s%s' on %s",
-                        quote, service->unit, quote, view->self);
+                        "'systemctl start %s' on %s",
+                        advice_quote_unit(service->unit).text, view->self);
     } else {
         problems_add(view, PROBLEM(status, "service_failed"),
                      "the service of VIP %s failed to start or stop on %s: %s", vip->name,
-                     view->self, snapshot_text_or(service->detail, "no reason given"));
-        problems_refer(view, "", view->self, " to see what is missing");
+                     view->self, detail);
+        if (!view->facts->container)
+            problems_remedy(view, "%s, and correct the error; vipgossipd retries by itself",
+                            advice_unit_log(detail, view->self).text);
+        problems_refer(view, ". If that log shows no error, ", view->self,
+                       " to see what is missing");
     }
 }
 

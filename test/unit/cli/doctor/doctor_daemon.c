@@ -233,7 +233,7 @@ static void test_problems_are_those_of_the_status_with_their_severity(void **sta
     answer(patient, "{\"node\": \"one\", \"swarm_split\": [\"one\", \"two\"], \"vips\": "
                     "[{\"state\": \"fault\", \"verdict\": \"unknown\"}]}");
     expect(patient, daemon_line, DOCTOR_FAIL, "held by nobody; warning: one and two",
-           "See the other findings; compare");
+           "'journalctl -u vipgossipd' on this host; compare");
 }
 
 static void test_probe_says_no_more_than_it_can(void **state)
@@ -498,6 +498,18 @@ static void test_a_node_with_two_addresses_is_told_to_add_one(void **state)
            "'ip address add 10.0.0.1/24 dev eth0'");
 }
 
+static void test_a_problem_that_status_refers_to_doctor_leads_to_a_log(void **state)
+{
+    answer(*state,
+           "{\"node\": \"one\", \"vips\": [{\"name\": \"web\", \"holder\": \"two\", "
+           "\"service\": {\"state\": \"failed\", \"detail\": \"Job for a.service failed\"}}]}");
+    lay(*state, "/run/systemd/system/x", "");
+    expect(*state, daemon_line, DOCTOR_WARN, "failed to start", "'journalctl -u a.service'");
+    answer(*state, "{\"node\": \"one\", \"vips\": [{\"name\": \"web\", \"holder\": \"two\", "
+                   "\"state\": \"fault\"}]}");
+    expect(*state, daemon_line, DOCTOR_WARN, "is in fault", "'journalctl -u vipgossipd'");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -521,6 +533,7 @@ int main(void)
         CHECKED(test_failed_checks_are_those_that_the_daemon_names),
         CHECKED(test_a_check_that_signals_is_told_what_to_write_instead),
         CHECKED(test_a_node_with_two_addresses_is_told_to_add_one),
+        CHECKED(test_a_problem_that_status_refers_to_doctor_leads_to_a_log),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

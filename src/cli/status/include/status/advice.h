@@ -55,6 +55,9 @@ struct advice_footnote {
 };
 void advice_print_footnote(const struct snapshot *facts, FILE *out);
 
+/* Returns the name of a systemd unit as an argument for a shell. */
+struct advice_text advice_quote_unit(const char *unit);
+
 /* Advises ending the node's drain: that of its swarm, of the whole node, or else of `vip`. */
 struct advice_text advice_undrain(const struct snapshot *facts, const struct snapshot_node *node,
                                   const char *vip);
@@ -69,6 +72,8 @@ struct advice_text advice_start(const struct snapshot *facts, const char *node);
 /* Advises stopping the daemon so that it stays stopped after a reboot. */
 struct advice_text advice_disable(const struct snapshot *facts, const char *node);
 struct advice_text advice_log(const struct snapshot *facts, const char *node);
+/* Advises reading the log of the unit that an error message of systemctl names. */
+struct advice_text advice_unit_log(const char *error, const char *node);
 /* Advises how to put a changed configuration into effect. */
 struct advice_text advice_apply(const struct snapshot *facts, const char *node);
 /* Advises applying a file of this host that has changed since the daemon read it. */

@@ -193,6 +193,17 @@ static void test_no_retry_is_promised_with_a_weight_or_a_drain(void **state)
         .first = "the repair\n");
 }
 
+static void test_a_failed_start_leads_to_the_log_of_the_units(void **state)
+{
+    (void)state;
+    ROW(.vip = SERVED ",'service':{'state':'failed','detail':'Job for b\\\\x2dc.mount failed'}",
+        .codes = "service_failed ", .first = "'journalctl -u \"b\\x2dc.mount\"' on a");
+    ROW(.vip = SERVED ",'service':{'state':'failed','detail':'Failed to stop a.service: no'}",
+        .codes = "service_failed ", .first = "'journalctl -u a.service' on a");
+    ROW(.vip = SERVED ",'service':{'state':'failed','detail':'Job for a.ser'}",
+        .codes = "service_failed ", .first = "'journalctl -u UNIT' on a");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -208,6 +219,7 @@ int main(void)
         cmocka_unit_test(test_a_check_counts_only_where_it_shows_a_fault),
         cmocka_unit_test(test_a_service_that_is_repaired_on_a_standby_stays_stopped),
         cmocka_unit_test(test_no_retry_is_promised_with_a_weight_or_a_drain),
+        cmocka_unit_test(test_a_failed_start_leads_to_the_log_of_the_units),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

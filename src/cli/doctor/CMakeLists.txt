@@ -4,7 +4,7 @@ vg_library(doctor
           doctor_daemon.c doctor_finding.c doctor_firewall.c doctor_host.c doctor_kernel.c
           doctor_link.c doctor_peer.c doctor_platform.c doctor_process.c doctor_programs.c
           doctor_scan.c doctor_servers.c doctor_sysctl.c doctor_targets.c doctor_udp.c
-          doctor_units.c doctor_user.c ruleset.c
+          doctor_units.c doctor_user.c output.c ruleset.c
   LINK vg_conf vg_conns vg_host vg_ipc vg_servers vg_shared vg_status PkgConfig::JANSSON)
 target_compile_definitions(vg_doctor PRIVATE VG_VERSION="${PROJECT_VERSION}"
   VG_LIBEXEC_DIR="${CMAKE_INSTALL_FULL_LIBEXECDIR}/vipgossip")

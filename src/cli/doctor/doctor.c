@@ -54,7 +54,7 @@ static const struct {
      "the daemon can use the checks' programs and sockets, and the hook"},
     {"groups", doctor_groups, NEEDS_CONF, "the daemon's user is in no group that it does not need"},
     {"units", doctor_units, NEEDS_CONF,
-     "the VIPs' services are installed, and the daemon may start them"},
+     "the VIPs' services can be started, and do not run on a standby"},
     {"checks", doctor_checks, NEEDS_DAEMON | EXPLAINS_STATUS, "this node's health checks pass"},
     {"targets", doctor_targets, NEEDS_CONF, "no health check connects to its own VIP"},
     {"capabilities", doctor_capabilities, NEEDS_CONF | USES_STATUS,

@@ -5,15 +5,13 @@
  */
 #include "doctor.h"
 
-#include "launch/launch.h"
+#include "output.h"
 #include "ruleset.h"
 #include "shared/json_field.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 /* The names that nft and iptables use for one address family. */
@@ -41,22 +39,10 @@ typedef bool output_reader(json_t *rules, const char *program, FILE *output);
 static bool read_from(json_t *rules, const char *const arguments[], const char *program,
                       output_reader *reader)
 {
-    int status = -1;
-    int ends[2];
+    const struct output output = output_open(arguments);
+    const bool is_read = output.stream != NULL && reader(rules, program, output.stream);
 
-    if (pipe2(ends, O_CLOEXEC) < 0)
-        return false;
-    const int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
-    const pid_t pid = launch_spawn(arguments, (int[]){-1, ends[1], null});
-
-    if (null >= 0)
-        (void)close(null);
-    (void)close(ends[1]);
-    FILE *output = fdopen(ends[0], "r");
-    const bool is_read = output != NULL && reader(rules, program, output);
-
-    (void)(output != NULL ? fclose(output) : close(ends[0]));
-    return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0 && is_read;
+    return output_close(output) && is_read;
 }
 
 static bool read_json(json_t *rules, const char *program, FILE *output)

@@ -6,6 +6,8 @@
 #include "doctor.h"
 
 #include "common/array.h"
+#include "common/number.h"
+#include "output.h"
 #include "text/buffer.h"
 
 #include <stdio.h>
@@ -171,6 +173,88 @@ static void check_units(const struct doctor *doctor, const struct conf_vip *vip,
     }
 }
 
+/* Returns whether the daemon confirms that this host serves no client of the VIP. */
+static bool is_standby(const struct doctor *doctor, const struct snapshot_vip *vip)
+{
+    return (vip->state == VIP_IS_STANDBY || vip->state == VIP_IS_FAULT) && !vip->in_kernel &&
+           vip->kept_connections.here <= 0 && !vip->kept_connections.counting &&
+           !snapshot_has(&vip->taken_on, doctor->status->node) &&
+           !snapshot_is_migrating(doctor->status, vip);
+}
+
+static bool has_unit(const struct doctor *doctor, const struct conf_vip *vip, const char *unit)
+{
+    char wanted[DOCTOR_PATH_MAX];
+    char target[DOCTOR_PATH_MAX];
+    const char *name = resolved_name(doctor, unit, wanted);
+
+    for (unsigned i = 0; i < vip->services.count; i++)
+        if (strcmp(resolved_name(doctor, conf_word(&doctor->conf, &vip->services, i), target),
+                   name) == 0)
+            return true;
+    return false;
+}
+
+/* Returns a VIP of the unit that another node holds. Returns NULL if there is none, or if any VIP
+ * may need the unit on this host. */
+static const struct snapshot_vip *find_vip_elsewhere(const struct doctor *doctor, const char *unit)
+{
+    const struct snapshot_vip *ret = NULL;
+
+    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
+        const struct snapshot_vip *vip = snapshot_vip(doctor->status, doctor->conf.vips[i].name);
+
+        if (!has_unit(doctor, &doctor->conf.vips[i], unit))
+            continue;
+        if (!vip->service.is_known || !is_standby(doctor, vip))
+            return NULL;
+        if (vip->holder != NULL)
+            ret = vip;
+    }
+    return ret;
+}
+
+/* A unit with a job does not count: it stays active while its stop waits for other units. */
+static bool is_running(const struct doctor *doctor, const char *unit)
+{
+    char systemctl[DOCTOR_PATH_MAX];
+    const char *const arguments[] = {systemctl, "show", "--property=ActiveState,Job", unit, NULL};
+    char text[256] = "";
+
+    (void)snprintf(systemctl, sizeof(systemctl), "%s/usr/bin/systemctl", doctor->root);
+    const struct output output = output_open(arguments);
+
+    if (output.stream != NULL)
+        text[fread(text, 1, sizeof(text) - 1, output.stream)] = '\0';
+    const char *job = strstr(text, "Job=");
+
+    return output_close(output) && strstr(text, "ActiveState=active\n") != NULL &&
+           (job == NULL || number_leading(job + strlen("Job="), 10) == 0);
+}
+
+/* Reports the units that someone has started on this standby. The daemon does not watch those. */
+static void check_standby(const struct doctor *doctor, const struct conf_vip *section,
+                          struct doctor_line *line)
+{
+    const struct snapshot_vip *vip = snapshot_vip(doctor->status, section->name);
+
+    for (unsigned i = 0; i < section->services.count; i++) {
+        const char *unit = conf_word(&doctor->conf, &section->services, i);
+        const bool is_lesser = line->result > DOCTOR_WARN;
+
+        if (find_vip_elsewhere(doctor, unit) != vip || !is_running(doctor, unit))
+            continue;
+        doctor_say(line, is_lesser ? line->result : DOCTOR_WARN,
+                   "%s%s is running on this standby, although %s holds VIP %s",
+                   is_lesser ? "warning: " : "", unit, vip->holder, vip->name);
+        doctor_remedy(
+            line,
+            "Unless this host needs the unit for something else, run 'systemctl stop %s'; "
+            "vipgossipd starts it when this node takes the VIP",
+            advice_quote_unit(unit).text);
+    }
+}
+
 void doctor_units(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
@@ -185,10 +269,12 @@ void doctor_units(const struct doctor *doctor, struct doctor_line *line)
     if (count > 0 && !doctor_has_systemd(doctor)) {
         doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which is not running here");
         doctor_remedy(line, "Run vipgossipd on a host with systemd, or remove 'service'");
-        return;
+    } else {
+        for (unsigned i = 0; i < conf->vip_count; i++)
+            check_units(doctor, &conf->vips[i], missing, line);
     }
     for (unsigned i = 0; i < conf->vip_count; i++)
-        check_units(doctor, &conf->vips[i], missing, line);
+        check_standby(doctor, &conf->vips[i], line);
     if (missing[0] != '\0' && doctor_unit_user(doctor, &user)) /* root needs no rule */
         say_missing_rules(doctor, missing, line);
 }

@@ -40,6 +40,21 @@ static void lay_link(const struct patient *patient, const char *path, const char
     assert_int_equal(symlink(target, whole), 0);
 }
 
+/* Lays a systemctl that shows these properties, and fails any other command. */
+static void lay_systemctl(const struct patient *patient, const char *properties)
+{
+    char text[256];
+
+    (void)snprintf(text, sizeof(text), "#!/bin/sh\n[ $1 = show ] && echo '%s'\n", properties);
+    lay(patient, "/usr/bin/systemctl", text);
+    (void)snprintf(text, sizeof(text), "%s/usr/bin/systemctl", patient->root);
+    assert_int_equal(chmod(text, 0755), 0);
+}
+
+#define STANDBY   "\"state\": \"standby\", \"holder\": \"two\", \"service\": {}"
+#define HOLDING   "\"state\": \"holding\", \"holder\": \"one\", \"service\": {}"
+#define WEB(keys) "{\"node\": \"one\", \"vips\": [{\"name\": \"web\", " keys "}]}"
+
 static void test_without_units_there_is_nothing_to_ask_of_systemd(void **state)
 {
     expect(*state, doctor_units, DOCTOR_OK, "0 units follow a VIP", "");
@@ -131,6 +146,56 @@ static void test_polkit_0_105_fails_even_with_a_rule(void **state)
     expect(patient, doctor_units, DOCTOR_FAIL, "polkit 0.105", "notify sections");
 }
 
+static void test_a_unit_that_runs_on_a_standby_is_named(void **state)
+{
+    struct patient *patient = FOLLOW("a.service", 1);
+
+    lay(patient, RULES, "a.service");
+    answer(patient, WEB(STANDBY));
+    lay_systemctl(patient, "ActiveState=active\nJob=");
+    expect(patient, doctor_units, DOCTOR_WARN,
+           "a.service is running on this standby, although two holds VIP web",
+           "'systemctl stop a.service'");
+    lay_systemctl(patient, "ActiveState=active\nJob=7");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+    lay_systemctl(patient, "ActiveState=inactive\nJob=");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+}
+
+static void test_no_stop_is_advised_for_a_unit_that_may_serve_clients(void **state)
+{
+    static const char *const answers[] = {
+        "{}",
+        WEB(HOLDING),
+        WEB(STANDBY ", \"taken_on\": [\"one\"]"),
+        WEB(STANDBY ", \"kept_connections\": {\"here\": 1}"),
+        WEB("\"state\": \"standby\", \"service\": {}"),
+        WEB("\"state\": \"standby\", \"holder\": \"two\""), /* `service` awaits a reload */
+    };
+    struct patient *patient = FOLLOW("a.service", 1);
+
+    lay(patient, RULES, "a.service");
+    lay_systemctl(patient, "ActiveState=active");
+    for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
+        answer(patient, answers[i]);
+        expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+    }
+}
+
+static void test_a_shared_unit_may_run_on_the_holder_of_either_vip(void **state)
+{
+    struct patient *patient = FOLLOW("a.service", 1);
+    struct conf *conf = &patient->doctor.conf;
+
+    conf->vips[conf->vip_count++] = (struct conf_vip){.name = "mail", .services = {.count = 1}};
+    lay(patient, RULES, "a.service");
+    lay_systemctl(patient, "ActiveState=active");
+    answer(patient, WEB(STANDBY "}, {\"name\": \"mail\", " HOLDING));
+    expect(patient, doctor_units, DOCTOR_OK, "2 units", "");
+    answer(patient, WEB(STANDBY "}, {\"name\": \"mail\", " STANDBY));
+    expect(patient, doctor_units, DOCTOR_WARN, "is running", "systemctl stop");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -142,6 +207,9 @@ int main(void)
         CHECKED(test_a_generated_unit_is_installed),
         CHECKED(test_polkit_0_105_fails_even_with_a_rule),
         CHECKED(test_without_polkit_only_root_can_start_units),
+        CHECKED(test_a_unit_that_runs_on_a_standby_is_named),
+        CHECKED(test_no_stop_is_advised_for_a_unit_that_may_serve_clients),
+        CHECKED(test_a_shared_unit_may_run_on_the_holder_of_either_vip),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: MIT
+/* Reads the standard output of another program. Unlike popen(), it uses no shell. */
+#pragma once
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <sys/types.h>
+
+struct output {
+    FILE *stream; /* NULL if it could not be opened */
+    pid_t pid;
+};
+
+/* Starts a program from PATH, and discards its error messages. The caller must call
+ * output_close(), even after a failure. */
+struct output output_open(const char *const arguments[]);
+
+/* Closes the stream and waits for the program. Returns whether it ran and succeeded. */
+bool output_close(struct output output);

@@ -83,9 +83,9 @@ def run(*arguments, **variables):
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=60, check=False)
 
 
-def run_file(text):
+def run_file(text, base=BASE):
     with tempfile.NamedTemporaryFile("w", encoding="utf-8") as file:
-        print(BASE + text, file=file, flush=True)
+        print(base + text, file=file, flush=True)
         return run("-c", file.name)
 
 
@@ -125,6 +125,30 @@ class Hints(unittest.TestCase):
     def test_the_port_of_a_service_is_not_sent_to_the_top_level(self):
         for place in (CHECK, VIP, POOL):
             self.assertIn("part of a check's target", run_file(place("port = 80")).stdout)
+
+    def test_holder_only_is_noted_only_where_fail_open_decides(self):
+        mate = 'vip "m" { address = "10.1.0.7" group = g }'
+        for vips, check, is_noted in (
+                ("fail_open = no", "holder_only = yes", True),
+                (VIP("fail_open = no"), "holder_only = yes", True),
+                (VIP("fail_open = no group = g") + mate, "holder_only = yes vip = m", True),
+                (VIP("fail_open = no"), "holder_only = yes vip = web", False),
+                ("fail_open = no\n" + VIP("fail_open = yes"), "holder_only = yes vip = b", False),
+                ("fail_open = no", "holder_only = yes weight = -5", False),
+                ("fail_open = no", "", False),
+                ("", "holder_only = yes", False)):
+            with self.subTest(vips=vips, check=check):
+                done = run_file(f"{vips}\n{HTTP(check)}")
+                self.assertEqual(done.returncode, 0, done.stdout)
+                self.assertEqual(done.stdout.count("fail_open is off"), is_noted)
+
+    def test_the_remedy_for_holder_only_works_on_an_imported_file(self):
+        imported = pathlib.Path(__file__).parent / "import/multicast/result.conf"
+        text = imported.read_text(encoding="utf-8") + HTTP("holder_only = yes")
+        setting = re.search("remove '(.*?)'", run_file(text, base="").stdout)[1]
+        done = run_file(text.replace(setting, ""), base="")
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertNotIn("fail_open", done.stdout)
 
     def test_a_suggested_variable_loads(self):
         base = {"VIPGOSSIP_PEERS": "10.1.0.1,10.1.0.2", "VIPGOSSIP_VIRTUAL_IPS": "10.1.0.9",

@@ -296,7 +296,7 @@ static void run_checks(const struct doctor *doctor, struct doctor_line lines[sta
             checks[i].run(doctor, &lines[i]);
         else
             doctor_say(&lines[i], DOCTOR_SKIP, "%s", reason);
-        if (lines[i].result == DOCTOR_OK)
+        if (lines[i].result == DOCTOR_OK && !lines[i].has_advice)
             lines[i].remedy[0] = '\0'; /* drop the remedies of skipped findings */
     }
 }
@@ -385,7 +385,7 @@ static bool is_redundant(const struct doctor_line *line, const struct doctor_lin
     return false;
 }
 
-/* Prints the findings. A skipped check is shown if its remedy tells the user how to make it run. */
+/* Prints the findings. A check that has passed or was skipped is shown if it has a remedy. */
 static void print_text(const struct doctor *doctor, const struct doctor_line *lines, bool verbose,
                        FILE *out)
 {

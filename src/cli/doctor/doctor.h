@@ -47,6 +47,7 @@ struct doctor_line {
     bool is_last_shown; /* the last finding was recorded, so record its remedy too */
     bool only_warns;    /* failures are downgraded to warnings */
     bool is_summary;    /* the line only repeats the result of other checks */
+    bool has_advice;    /* the remedy is shown even if the result is ok */
     char detail[4096];
     char remedy[8192]; /* empty: nothing to do */
     unsigned finding_count;

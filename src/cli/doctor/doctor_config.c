@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Checks the configuration, the keys, state_dir, and which node this host is. */
 #include "conf/key.h"
+#include "conf/notes.h"
 #include "doctor.h"
 #include "launch/launch.h"
 #include "status/advice.h"
@@ -43,6 +44,16 @@ static void check_unit_can_read(const struct doctor *doctor, const char *path,
     doctor_remedy(line, "Run 'chgrp " DOCTOR_UNIT_USER " %s && chmod 640 %s'", path, path);
 }
 
+/* The combination may be intended, so the finding does not change the result. */
+static void say_no_retry(void *arg, const char *problem)
+{
+    struct doctor_line *line = arg;
+
+    doctor_say(line, line->result, "%s", problem);
+    doctor_remedy(line, "Unless that is intended, " CONF_NO_RETRY_REMEDY);
+    line->has_advice = true;
+}
+
 void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf *conf = &doctor->conf;
@@ -52,6 +63,7 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
                    conf->cluster, (unsigned)conf->node_count, doctor_plural(conf->node_count),
                    (unsigned)conf->vip_count, doctor_plural(conf->vip_count));
         check_unit_can_read(doctor, doctor->file != NULL ? doctor->file : "", line);
+        conf_notes_no_retry(conf, say_no_retry, line);
         return;
     }
     if (doctor_needs_root_for(doctor, doctor->file)) {

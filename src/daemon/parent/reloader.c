@@ -360,7 +360,7 @@ static void log_note(void *arg, const char *text)
 void reload_log_notes(const struct conf *conf)
 {
     conf_pause_notes(conf, log_note, NULL);
-    conf_notes_urls(conf, log_note, NULL);
+    conf_notes_logged(conf, log_note, NULL);
 }
 
 /* Completes a reload after the keeper and the engine have switched. */

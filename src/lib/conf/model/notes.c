@@ -364,9 +364,43 @@ static void note_url(const struct notes *notes, const char *owner, const char *u
         add_note(notes, "%s: the URL %s", owner, warning);
 }
 
-void conf_notes_urls(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg)
+/* Returns a VIP without fail_open that the check's failure affects, or NULL. */
+static const struct conf_vip *find_vip_without_fail_open(const struct conf *conf,
+                                                         const struct conf_check *check)
+{
+    EACH_BIT (checked, conf_check_vips(conf, check))
+        EACH_BIT (vip, conf_vip_group(conf, checked))
+            if (!conf->vips[vip].fail_open)
+                return &conf->vips[vip];
+    return NULL;
+}
+
+void conf_notes_no_retry(const struct conf *conf, void (*note)(void *arg, const char *text),
+                         void *arg)
 {
     const struct notes notes = {.note = note, .arg = arg};
+    for (int i = 0; i < conf->check_count; i++) {
+        const struct conf_check *check = &conf->checks[i];
+        const struct conf_vip *vip = find_vip_without_fail_open(conf, check);
+        if (check->holder_only && check->weight == 0 && vip != NULL)
+            add_note(&notes,
+                     "check \"%s\" has holder_only, but fail_open is off: once it has failed on "
+                     "every node, VIP %s has no holder until 'vipgossip undrain', even if the "
+                     "service recovers",
+                     check->name, vip->name);
+    }
+}
+
+static void add_no_retry_remedy(void *notes, const char *problem)
+{
+    add_note(notes, "%s; " CONF_NO_RETRY_REMEDY, problem);
+}
+
+void conf_notes_logged(const struct conf *conf, void (*note)(void *arg, const char *text),
+                       void *arg)
+{
+    struct notes notes = {.note = note, .arg = arg};
+    conf_notes_no_retry(conf, add_no_retry_remedy, &notes);
     note_url(&notes, "webhook", conf_word(conf, &conf->webhook, 0));
     note_url(&notes, "webhook_proxy", conf_word(conf, &conf->webhook_proxy, 0));
     for (int i = 0; i < conf->check_count; i++) {
@@ -392,7 +426,7 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
     else if (conf->webhook_proxy.count > 0 && conf->webhook.count == 0)
         add_note(&notes, "webhook_proxy has no effect without webhook or webhook_file");
     note_likely_typos(conf, &notes);
-    conf_notes_urls(conf, note, arg);
+    conf_notes_logged(conf, note, arg);
     note_checks(conf, &notes);
     for (int i = 0; i < conf->vip_count; i++) {
         if (enter_section(conf, i, &notes))

@@ -1,0 +1,22 @@
+# SPDX-License-Identifier: MIT
+"""How doctor and the log present their advice."""
+from lab.doctor import assert_line, doctor, run_doctor
+
+NO_RETRY = "has holder_only, but fail_open is off"
+REMEDY = "remove 'fail_open = false'"
+
+
+def test_holder_only_without_fail_open_is_named_and_changes_no_result(make_cluster):
+    cluster = make_cluster(2, fail_open=False,
+                           check={"app": {"exec": ["/bin/true"], "holder_only": True}})
+    cluster.start().settle("n1")
+    node = cluster["n1"]
+    cluster.wait_until(lambda: node.status()["status"] == "ok", "status is OK")
+    assert_line(doctor(node)["configuration"], "ok", NO_RETRY, REMEDY)
+    for text in run_doctor(node, "-c", node.file).stdout, node.log_text():
+        assert NO_RETRY in text and REMEDY in text
+
+    node.file.write_text(node.file.read_text().replace("fail_open = false", ""))
+    assert node.tool("reload").returncode == 0
+    assert doctor(node)["configuration"]["remedy"] is None
+    assert node.log_text().count(NO_RETRY) == 1

@@ -20,3 +20,11 @@ def test_holder_only_without_fail_open_is_named_and_changes_no_result(make_clust
     assert node.tool("reload").returncode == 0
     assert doctor(node)["configuration"]["remedy"] is None
     assert node.log_text().count(NO_RETRY) == 1
+
+
+def test_doctor_puts_no_full_stop_after_what_may_be_copied(make_cluster):
+    node = make_cluster(2)["n1"]
+    node.file.write_text('join = "10.1.0.1", "10.1.0.2"\n')
+    lines = run_doctor(node, "--verbose", "-c", node.file).stdout.splitlines()
+    assert lines[0].endswith('"}') and "Fix: " in lines[1]
+    assert not [line for line in lines if line.endswith(".")]

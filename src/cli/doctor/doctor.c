@@ -331,7 +331,7 @@ static void print_remedy(const char *text, size_t length, FILE *out)
 {
     char *whole = NULL;
 
-    if (asprintf(&whole, "%*sFix: %c%.*s.\n", RESULT_WIDTH, "", toupper((unsigned char)text[0]),
+    if (asprintf(&whole, "%*sFix: %c%.*s\n", RESULT_WIDTH, "", toupper((unsigned char)text[0]),
                  (int)length - 1, text + 1) >= 0) {
         wrap_print(out, whole);
         free(whole);
@@ -346,15 +346,16 @@ static void print_result(enum doctor_result result, FILE *out)
     (void)fprintf(out, "%*s", RESULT_WIDTH - (int)strlen(word), "");
 }
 
-/* Prints each finding with its result and the name of its check, followed by its remedy. */
+/* Prints each finding with its result and the name of its check, followed by its remedy. Neither
+ * gets a full stop, because either may end in something to copy. */
 static void print_findings(const char *name, const struct doctor_line *line, FILE *out)
 {
     for (unsigned i = 0; i < line->finding_count; i++) {
         const struct doctor_span detail = line->findings[i].detail;
         const struct doctor_span remedy = line->findings[i].remedy;
-        char text[sizeof(line->detail) + sizeof("  .")];
+        char text[sizeof(line->detail) + sizeof("  ")];
 
-        (void)snprintf(text, sizeof(text), "  %.*s.", (int)(detail.end - detail.start),
+        (void)snprintf(text, sizeof(text), "  %.*s", (int)(detail.end - detail.start),
                        line->detail + detail.start);
         print_result(line->result, out);
         (void)fprintf(out, "%-*s", NAME_WIDTH, name);

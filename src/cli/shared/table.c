@@ -158,6 +158,8 @@ static size_t word_length(const char *text)
     length += strspn(text + length, "(");
     if (text[length] == '\'')
         length += 1 + strcspn(text + length + 1, "'\n");
+    else if (text[length] == '{') /* in a polkit rule, a line break would end `return` */
+        length += strcspn(text + length, "}\n");
     return length + strcspn(text + length, " \n");
 }
 

@@ -155,6 +155,15 @@ static void test_prose_is_wrapped_for_a_terminal_but_a_command_stays_whole(void 
     assert_wrapped(text, text);
 }
 
+static void test_code_in_braces_stays_whole(void **state)
+{
+    (void)state;
+    assert_int_equal(setenv("COLUMNS", "44", 1), 0);
+    assert_wrapped("add(function() { if (is_ours) return polkit.Result.YES; });",
+                   "add(function()\n     { if (is_ours) return polkit.Result.YES; });");
+    assert_int_equal(unsetenv("COLUMNS"), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -165,6 +174,7 @@ int main(void)
         cmocka_unit_test(test_a_table_grows_and_a_row_that_is_not_whole_is_left_out),
         cmocka_unit_test(test_a_stream_that_is_no_terminal_gets_no_colour),
         cmocka_unit_test(test_prose_is_wrapped_for_a_terminal_but_a_command_stays_whole),
+        cmocka_unit_test(test_code_in_braces_stays_whole),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -55,7 +55,7 @@ void table_deinit(struct table *table);
 size_t wrap_columns(FILE *out);
 
 /* Prints whole lines of prose. On a terminal, or if COLUMNS is set, long ones are wrapped and
- * indented. A command in single quotes is never broken, so that it can be copied. */
+ * indented. Text in single quotes or braces is never broken, so that it can be copied. */
 void wrap_print(FILE *out, const char *text);
 /* Does the same on a line that already has `used` characters. */
 void wrap_continue(FILE *out, size_t used, const char *text);

@@ -10,7 +10,7 @@
     - name: Refuse to drain several nodes
       ansible.builtin.assert:
         that: ansible_play_hosts_all | length == 1 or vipgossip_force | default(false) | bool
-        fail_msg: Name one node with --limit NODE. To drain several, add -e vipgossip_force=true.
+        fail_msg: Use --limit NODE to name one node, or -e vipgossip_force=true to drain several.
         quiet: true
 
     - name: Drain

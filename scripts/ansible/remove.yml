@@ -13,7 +13,7 @@
     - name: Require one node, or all
       ansible.builtin.assert:
         that: node is defined and (node == 'all' or ansible_play_hosts_all | length == 1)
-        fail_msg: Name one node with -e node=NODE, or the whole cluster with -e node=all.
+        fail_msg: Use -e node=NODE to name one node, or -e node=all for the whole cluster.
         quiet: true
 
     - name: Remove

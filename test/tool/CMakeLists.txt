@@ -25,4 +25,5 @@ add_test(NAME tool_help COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/help.py
   $<TARGET_FILE:vipgossip-sim>)
 add_test(NAME tool_hints
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hints.py $<TARGET_FILE:vipgossipd>)
+add_test(NAME tool_snippets COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/snippets.py)
 vg_strict_only(tool_completion tool_decode)

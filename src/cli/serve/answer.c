@@ -278,7 +278,7 @@ static enum MHD_Result refuse_if_invalid(struct http_client *client, const char 
         return refuse(
             client, MHD_HTTP_FORBIDDEN,
             "unknown host name: use this host's IP address, localhost or its own name, or start "
-            "'vipgossip serve' with --allow-host NAME. A reverse proxy can send 'Host: "
+            "'vipgossip serve' with '--allow-host NAME'. A reverse proxy can send 'Host: "
             "localhost'\n");
     if (!request_is_same_origin(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Origin"),
                                 host))

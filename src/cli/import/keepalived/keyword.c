@@ -34,7 +34,7 @@ struct keyword {
 #define WHY_MAIL         "not converted. Monitor 'vipgossip status', or send alerts from the hook."
 #define WHY_SNMP         "not converted. Use 'vipgossip metrics' or the hook instead of SNMP."
 #define WHY_FIFO         "not converted. Read 'vipgossip events --follow --json' instead."
-#define WHY_BFD          "not converted. To monitor a router, add a check with gateway = ADDRESS."
+#define WHY_BFD          "not converted. To monitor a router, set gateway = ADDRESS in a check."
 #define WHY_IPVS_SYNC    "not converted. Run 'ipvsadm --start-daemon' on every node."
 #define WHY_PROCESS_OPTION \
     "not converted. The check passes if any process has the name; use exec for more."
@@ -65,7 +65,7 @@ static const struct keyword sections[] = {
      "not converted. Add a check with interface, rise and fall."},
     {"bfd_instance", REVIEW, WHY_BFD},
     {"net_namespace", REVIEW,
-     "not converted. Set NetworkNamespacePath= in a drop-in for vipgossipd.service."},
+     "not converted. Set NetworkNamespacePath= with 'systemctl edit vipgossipd'."},
     {"namespace_with_ipsets", INFO, "not needed. vipgossip uses no ipset."},
     {"instance", REVIEW,
      "not converted. Give each daemon its own port, control_socket and state_dir."},
@@ -80,9 +80,9 @@ static const struct keyword globals[] = {
     {"default_interface", CONVERTED, NULL},
     {"vrrp_garp_master_refresh", CONVERTED, NULL},
     {"startup_script", REVIEW,
-     "not converted. Set ExecStartPre= in a drop-in for vipgossipd.service."},
+     "not converted. Set ExecStartPre= with 'systemctl edit vipgossipd'."},
     {"shutdown_script", REVIEW,
-     "not converted. Set ExecStopPost= in a drop-in for vipgossipd.service."},
+     "not converted. Set ExecStopPost= with 'systemctl edit vipgossipd'."},
     {"lvs_sync_daemon", REVIEW, WHY_IPVS_SYNC},
     {"notify_fifo", REVIEW, WHY_FIFO},
     {"vrrp_notify_fifo", REVIEW, WHY_FIFO},

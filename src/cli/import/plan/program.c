@@ -100,7 +100,7 @@ static void note_shell_syntax(struct plan *plan, const struct program_site *site
         note_add(
             plan->notes, &what,
             "%.80s: keepalived 2 passes '%.20s' as an argument, and so does the result. To use "
-            "a shell, write exec = {\"/bin/sh\", \"-c\", \"COMMAND\"}.",
+            "a shell, write exec = {\"/bin/sh\", \"-c\", \"COMMAND\"} instead.",
             path, words->all[i]);
         break;
     }

@@ -37,4 +37,4 @@
         msg: >-
           The VIPs of {{ inventory_hostname }} did not move:
           {{ __vipgossip_away.stderr | default('', true) }} Start another candidate first, or
-          continue anyway with -e vipgossip_force=true.
+          add -e vipgossip_force=true to continue anyway.

@@ -17,7 +17,10 @@
 /* A busy holder may report a failure this much later than its check's settings allow. */
 #define LATE_FAILURE_NS (5 * NS_PER_S)
 
-/* The node that served last waits this much longer than the others, plus two heartbeats. */
+/* The turns of this many ranks are spread over one heartbeat interval. */
+#define RANKS_MAX 4U
+
+/* The node that served last waits this much longer than all others, plus one heartbeat. */
 #define LAST_TURN_NS (500 * NS_PER_MS)
 
 static uint64_t holder_only_checks(const struct core *core, uint8_t vip)
@@ -128,15 +131,28 @@ static struct mono holder_may_recover_until(const struct core *core, uint8_t vip
     return until;
 }
 
+/* Returns how many standbys rank before this node, up to RANKS_MAX. */
+static uint64_t count_preferred(const struct core *core, uint8_t vip)
+{
+    const uint64_t standbys = members_in_states(core, vip, IN_STATE(VIP_STANDBY));
+    uint64_t count = 0;
+    EACH_BIT (node, standbys & core->config.vips[vip].candidates)
+        if (count < RANKS_MAX && election_prefers(core, vip, node, core->config.self))
+            count++;
+    return count;
+}
+
 /* Returns when to try, in an outage that begins now. Healthy nodes get one heartbeat to come
- * forward. The node that served last goes last, so that the VIP stays there if all tries fail. */
+ * forward, and the others follow in order of rank. The node that served last goes last, so that the
+ * VIP stays there if all tries fail. */
 static struct mono next_turn(const struct core *core, uint8_t vip)
 {
     const uint64_t interval_ns = core->config.interval_ns;
-    const uint64_t extra_ns =
-        core->recoveries[vip].served_last ? LAST_TURN_NS + 2 * interval_ns : 0;
-    return mono_add(mono_max(core->now, holder_may_recover_until(core, vip)),
-                    interval_ns + extra_ns);
+    const uint64_t wait_ns =
+        core->recoveries[vip].served_last
+            ? 3 * interval_ns + LAST_TURN_NS
+            : interval_ns + count_preferred(core, vip) * (interval_ns / RANKS_MAX);
+    return mono_add(mono_max(core->now, holder_may_recover_until(core, vip)), wait_ns);
 }
 
 static void await_turn(struct core *core, uint8_t vip)

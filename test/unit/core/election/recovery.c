@@ -80,6 +80,9 @@ static void test_only_the_standby_that_gets_the_vip_loses_its_warning(void **sta
     start_with_failed_standbys(site);
     site->nodes[A].service = site->nodes[B].service = WORKS;
     expect_no_move(site);
+    /* A is preferred, although B hears of the failure first. */
+    cluster_set_path(site->cluster, C, A,
+                     &(struct cluster_conditions){.delay_ns = 5 * NS_PER_MS, .delay_spread_ns = 1});
     break_service(site, C);
     expect_server(site, A);
     assert_false(site_warns_of(site, A));

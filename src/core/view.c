@@ -189,6 +189,7 @@ void core_view_check(const struct core *core, uint8_t check, struct mono now,
                                .has_result = health->heard.ns != 0,
                                .streak = health_streak(core, check),
                                .runs = health_runs(core, check),
+                               .is_retried = (core->retried_checks & BIT(check)) != 0,
                                .runs_since = health_runs_since(core, check),
                                .decides = health_decides(core, check)};
 }

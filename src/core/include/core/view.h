@@ -98,6 +98,7 @@ struct check_view {
     uint8_t streak;
     bool decides;           /* it applies to a VIP that this node may hold */
     bool runs;              /* false for a holder_only check on a standby [SPEC R165] */
+    bool is_retried;        /* it has failed, and counts as ok during a try [SPEC R166] */
     struct mono runs_since; /* MONO_NEVER unless it runs */
 };
 

@@ -165,7 +165,7 @@ static void describe_check(const struct engine *engine, uint8_t index,
     struct ipc_subject *subject = add_subject(message, SUBJECT_CHECK, check->name,
                                               fails ? CONDITION_IMPAIRED : CONDITION_FINE);
 
-    if (view.state == CHECK_UNKNOWN)
+    if (view.state == CHECK_UNKNOWN || view.is_retried)
         subject->condition = CONDITION_UNKNOWN;
     subject->incidents = describe_incidents(engine, &engine->diagnosis.failures.checks[index]);
     subject->is_muted = fails && (is_in_verdict || failures_are_expected(engine, index));

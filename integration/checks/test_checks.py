@@ -226,7 +226,7 @@ def test_tcp_follows_a_listener(make_cluster):
 HOSTILE = {
     "hangs": (["/bin/sh", "-c", "trap '' TERM; while :; do sleep 60; done"],
               "timed out after 300 ms"),
-    "floods": (["/usr/bin/yes", "flood"], "killed after printing more than 64 KiB"),
+    "floods": (["/usr/bin/yes", "flood"], "killed after printing more than 16 MiB"),
     "dies": (["/bin/sh", "-c", "echo bye; kill -SEGV $$"],
              "killed by signal 11 (Segmentation fault): bye"),
     "is not there": (["/no/such/program"],

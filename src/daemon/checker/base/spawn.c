@@ -199,7 +199,8 @@ struct spawn {
     bool is_killed; /* `ended` must not be called any more */
     unsigned *lingering;
     char *whole_output; /* see spawn_plan.output */
-    size_t output_bytes;
+    uint64_t output_bytes;
+    uint64_t output_bytes_max;
     size_t length;
     bool line_is_whole;
     char line[2 * IPC_DETAIL_MAX]; /* extra room to detect a secret before truncating */
@@ -256,24 +257,27 @@ static void capture_line(struct spawn *spawn, const char *bytes, size_t count)
             spawn->line_is_whole = spawn->length > 0;
         else if (spawn->length < sizeof(spawn->line) - 1)
             spawn->line[spawn->length++] = bytes[i];
+        else
+            spawn->line_is_whole = true;
 }
 
-/* Reads the pending output. Returns false if the program has printed too much. */
+/* Reads only once, so that a fast writer cannot hold up the event loop. One read covers all that is
+ * ever captured. Returns false if the program has printed too much. */
 static bool read_output(struct spawn *spawn)
 {
-    char bytes[4096];
-    ssize_t count;
+    char bytes[SPAWN_OUTPUT_MAX + 1];
+    const ssize_t count = read(spawn->output_fd, bytes, sizeof(bytes));
 
-    while ((count = read(spawn->output_fd, bytes, sizeof(bytes))) > 0) {
-        capture_line(spawn, bytes, (size_t)count);
-        if (spawn->output_bytes + (size_t)count > SPAWN_OUTPUT_MAX)
-            return false;
-        if (spawn->whole_output != NULL)
-            memcpy(spawn->whole_output + spawn->output_bytes, bytes, (size_t)count);
-        spawn->output_bytes += (size_t)count;
-    }
     if (count == 0)
         (void)uv_poll_stop(&spawn->output);
+    if (count <= 0)
+        return true;
+    capture_line(spawn, bytes, (size_t)count);
+    if (spawn->output_bytes + (size_t)count > spawn->output_bytes_max)
+        return false;
+    if (spawn->whole_output != NULL)
+        memcpy(spawn->whole_output + spawn->output_bytes, bytes, (size_t)count);
+    spawn->output_bytes += (size_t)count;
     return true;
 }
 
@@ -377,6 +381,13 @@ static int fork_subreaper(struct spawn *spawn, const struct spawn_plan *plan)
     return 0;
 }
 
+static uint64_t choose_output_limit(const struct spawn_plan *plan)
+{
+    if (plan->output != NULL)
+        return (uint64_t)SPAWN_OUTPUT_MAX;
+    return plan->spares_descendants ? UINT64_MAX : (uint64_t)SPAWN_PRINTED_MIB_MAX * 1024 * 1024;
+}
+
 int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **ret)
 {
     struct spawn *spawn = malloc(sizeof(*spawn));
@@ -385,6 +396,7 @@ int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **r
         return -ENOMEM;
     *spawn = (struct spawn){.lingering = plan->lingering,
                             .whole_output = plan->output,
+                            .output_bytes_max = choose_output_limit(plan),
                             .ended = plan->ended,
                             .arg = plan->arg};
     int error = fork_subreaper(spawn, plan);

@@ -11,7 +11,12 @@
 #include <stdbool.h>
 #include <uv.h>
 
-#define SPAWN_OUTPUT_MAX (64 * 1024) /* a program that prints more bytes is killed */
+/* A program is killed if it prints more than this. No limit applies with `spares_descendants`,
+ * because the output may then come from a descendant. */
+#define SPAWN_PRINTED_MIB_MAX 16
+
+/* The limit, in bytes, for a program whose whole output is captured. */
+#define SPAWN_OUTPUT_MAX (64 * 1024)
 
 /* Callers start no more programs while this many killed ones have not exited. */
 #define SPAWN_LINGERING_MAX 4

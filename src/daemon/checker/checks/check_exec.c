@@ -136,8 +136,8 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
                   strsignal(number), colon, line);
         break;
     case SPAWN_FLOODED:
-        task_done(task, IPC_OUTCOME_FAILED, "killed after printing more than %d KiB",
-                  SPAWN_OUTPUT_MAX / 1024);
+        task_done(task, IPC_OUTCOME_FAILED, "killed after printing more than %d MiB",
+                  SPAWN_PRINTED_MIB_MAX);
         break;
     }
 }

@@ -248,10 +248,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     const enum ipc_hook_end how =
         end == SPAWN_EXITED ? classify_exit(hook, number) : IPC_HOOK_END_FAILED;
 
-    if (end == SPAWN_FLOODED)
-        log_warning("hook %s, %s: killed after printing more than %d KiB", hook->program,
-                    hook->event, SPAWN_OUTPUT_MAX / 1024);
-    else if (end == SPAWN_SIGNALED)
+    if (end == SPAWN_SIGNALED)
         log_warning("hook %s, %s: killed by signal %d (%s)%s%s", hook->program, hook->event, number,
                     strsignal(number), colon, line);
     else if (how != IPC_HOOK_END_DONE && how != IPC_HOOK_END_MOVED)

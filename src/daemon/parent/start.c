@@ -58,7 +58,7 @@ static bool stop_was_signalled(int signal_fd)
     bool stops = false;
 
     while (read(signal_fd, &info, sizeof(info)) == sizeof(info)) {
-        stops = stops || info.ssi_signo != SIGHUP;
+        stops = stops || info.ssi_signo == SIGTERM || info.ssi_signo == SIGINT;
         if (info.ssi_signo == SIGHUP)
             log_warning("reload: not possible while this node is waiting to join the cluster; "
                         "restart vipgossipd instead");
@@ -146,6 +146,7 @@ static int open_descriptors(struct parent *parent)
     (void)sigaddset(&set, SIGTERM);
     (void)sigaddset(&set, SIGINT);
     (void)sigaddset(&set, SIGHUP);
+    (void)sigaddset(&set, SIGCHLD);
     if (sigprocmask(SIG_BLOCK, &set, NULL) < 0)
         return -errno;
     parent->signal_fd = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);

@@ -22,6 +22,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/signalfd.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 /* TimeoutStopSec of vipgossipd.service. */
@@ -103,6 +104,8 @@ static void read_signals(struct parent *parent)
     struct signalfd_siginfo info;
 
     while (read(parent->signal_fd, &info, sizeof(info)) == sizeof(info)) {
+        if (info.ssi_signo == SIGCHLD)
+            continue; /* the signal only wakes the loop for reap_orphans() */
         if (info.ssi_signo == SIGHUP) {
             if (!is_stopping(parent) && keeper_and_engine_run(parent))
                 reload_begin(parent);
@@ -284,6 +287,27 @@ static void watch_all(const struct parent *parent, struct loop *loop)
     }
 }
 
+/* Returns true if other code will reap the process, and needs its exit status. */
+static bool is_supervised(const struct parent *parent, pid_t pid)
+{
+    for (unsigned id = 0; id < CHILD_COUNT; id++)
+        if (pid == parent->children[id].process.pid)
+            return true;
+    return pid == parent->reload.reader.child.pid || pid == parent->seeds.reader.child.pid;
+}
+
+/* As PID 1 of a container, the parent inherits the programs that scripts leave running. */
+static void reap_orphans(const struct parent *parent)
+{
+    for (;;) {
+        siginfo_t info = {0};
+
+        if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) < 0 || info.si_pid == 0 ||
+            is_supervised(parent, info.si_pid) || waitpid(info.si_pid, NULL, WNOHANG) <= 0)
+            return;
+    }
+}
+
 static void run_iteration(struct parent *parent)
 {
     struct loop loop;
@@ -306,6 +330,7 @@ static void run_iteration(struct parent *parent)
         members_apply(parent);
     }
     seeds_step(parent);
+    reap_orphans(parent);
     note_stop_wait(parent);
     for (unsigned id = 0; id < CHILD_COUNT; id++)
         if (clock_now_ns() >= restart_ns(parent, id) && children_replace(parent, id) < 0)

@@ -6,7 +6,7 @@
      "vip": {"web": {"address": ["10.77.0.100"], "node": {"n1": {"priority": 7}}}}}
 """
 
-SECTIONS = ("node", "vip", "check", "pool")
+SECTIONS = ("node", "vip", "check", "pool", "notify")
 
 
 def value(thing):

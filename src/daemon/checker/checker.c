@@ -48,6 +48,7 @@
  *   handshake          tests one TCP port without completing the connection
  *   fetch              the HTTP client
  *   spawn              runs a program, and collects its output
+ *   sink               discards the output of programs that a script leaves running
  */
 #include "checker/checker.h"
 

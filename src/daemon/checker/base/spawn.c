@@ -9,8 +9,11 @@
  */
 #include "base/spawn.h"
 
+#include "base/sink.h"
+
 #include "ipc/checker.h"
 #include "launch/launch.h"
+#include "log/log.h"
 #include "text/secret.h"
 
 #include <errno.h>
@@ -197,6 +200,7 @@ struct spawn {
     unsigned open_handles;
     pid_t pid;      /* the subreaper */
     bool is_killed; /* `ended` must not be called any more */
+    bool spares_descendants;
     unsigned *lingering;
     char *whole_output; /* see spawn_plan.output */
     uint64_t output_bytes;
@@ -302,6 +306,16 @@ static void on_output(uv_poll_t *handle, int status, int events)
     report_end(spawn, SPAWN_FLOODED, 0);
 }
 
+static void discard_later_output(const struct spawn *spawn)
+{
+    const int error = sink_start(spawn->output_fd);
+
+    if (error < 0)
+        log_warning("a program that a script left running may die when it prints: cannot start a "
+                    "process to read its output: %s",
+                    strerror(-error));
+}
+
 static void on_end(uv_poll_t *handle, int status, int events)
 {
     struct spawn *spawn = handle->data;
@@ -319,6 +333,8 @@ static void on_end(uv_poll_t *handle, int status, int events)
         report_end(spawn, SPAWN_SIGNALED, WTERMSIG(wait_status));
     else
         report_end(spawn, SPAWN_EXITED, WEXITSTATUS(wait_status));
+    if (spawn->spares_descendants)
+        discard_later_output(spawn);
     uv_close((uv_handle_t *)&spawn->end, on_closed);
     uv_close((uv_handle_t *)&spawn->output, on_closed);
 }
@@ -395,6 +411,7 @@ int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **r
     if (spawn == NULL)
         return -ENOMEM;
     *spawn = (struct spawn){.lingering = plan->lingering,
+                            .spares_descendants = plan->spares_descendants,
                             .whole_output = plan->output,
                             .output_bytes_max = choose_output_limit(plan),
                             .ended = plan->ended,

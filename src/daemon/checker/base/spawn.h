@@ -38,7 +38,7 @@ struct spawn_plan {
     const void *work_arg;
     const char *input;       /* text for stdin; NULL for /dev/null */
     char *output;            /* if set, gets all output; SPAWN_OUTPUT_MAX bytes and a NUL */
-    bool spares_descendants; /* do not kill descendants when the program exits */
+    bool spares_descendants; /* descendants may run and print after the program exits */
     unsigned *lingering;     /* counts killed programs that have not exited yet */
     spawn_ended *ended;      /* called once, from the event loop */
     void *arg;

@@ -398,6 +398,9 @@ static void note_variable(const struct image_variable *all, const struct image_v
             text, sizeof(text),
             "%s is ignored: vipgossip has no equivalent variable (see man vipgossip.conf)",
             one->name);
+    else if (one->row->replacement != NULL)
+        (void)snprintf(text, sizeof(text), "%s is ignored: its equivalent is %s", one->name,
+                       one->row->replacement);
     else if (why_not_needed(all, one) != NULL)
         (void)snprintf(text, sizeof(text), "%s is not needed: %s", one->name,
                        why_not_needed(all, one));

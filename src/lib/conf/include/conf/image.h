@@ -51,6 +51,7 @@ struct image_row {
     const char *name; /* without the prefix; a trailing # matches any number */
     enum image_role role;
     const char *why;           /* why the daemon does not need the variable, or NULL */
+    const char *replacement;   /* what to set in place of an ignored variable, or NULL */
     const uint8_t *priorities; /* if the name identifies an image: its default for each state */
     uint8_t differing_default; /* the image's own default without a state, if that differs */
 };

@@ -314,12 +314,14 @@ static void collect(void *arg, const char *text)
 static void test_every_variable_is_taken_or_named(void **state)
 {
     (void)state;
-    static const char *const variables[] = {COMPOSE, "KEEPALIVED_GARP_DELAY=443", NULL};
+    static const char *const variables[] = {COMPOSE, "KEEPALIVED_GARP_DELAY=443",
+                                            "KEEPALIVED_NOPREEMPT=true", NULL};
     static const char *const named[] = {"its own VIPGOSSIP_PORT",
                                         "KEEPALIVED_STATE is not needed",
                                         "KEEPALIVED_COMMAND_LINE_ARGUMENTS is not needed",
                                         "KEEPALIVED_NOTIFY is ignored",
                                         "KEEPALIVED_GARP_DELAY is ignored",
+                                        "is ignored: its equivalent is VIPGOSSIP_PREEMPT=no",
                                         "set VIPGOSSIP_KEY to its output"};
     static const char *const taken[] = {"KEEPALIVED_PRIORITY", "KEEPALIVED_VIRTUAL_IPS",
                                         "KEEPALIVED_UNICAST_PEERS", "wh1sper"};

@@ -41,7 +41,7 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
 /* A file that records that this node has held a VIP since the boot [SPEC R40]. It contains the boot
  * id, because its directory may survive a reboot. */
 struct held_file {
-    int fd; /* the empty file; -1 if there is nothing left to record */
+    int fd; /* open until held_record() writes `text`; -1 if already recorded or not writable */
     char text[BOOT_ID_BYTES + 32];
 };
 

@@ -22,8 +22,8 @@ struct search {
     char scripts[SCRIPTS_MAX][CONF_PATH_MAX + 1]; /* queue of scripts to read */
     unsigned script_count;
     bool expects_program;
-    /* A stack with a bit for each open parenthesis or backtick: is it among a program's arguments?
-     */
+    /* One bit for each open parenthesis or backtick, with the innermost in bit 0. A bit is set if
+     * arguments follow the closing character, as in `redis-cli -a $(cat file) ping`. */
     uint64_t in_arguments;
     bool is_in_backticks;
 };

@@ -124,7 +124,8 @@ static void call_for_vip(struct engine *engine, const struct change *change, con
     send_call(engine, call);
 }
 
-/* Returns why the VIP last moved or, if this node had no part in that, why the node stands back. */
+/* Returns the reason that a script is given. A standby that would not take the VIP reports why
+ * not, unless it has just released the VIP. Otherwise the reason is that of the last change. */
 static const char *explain_state(const struct engine *engine, const struct change *change)
 {
     const struct vip_view view = engine_vip(engine, change->vip);

@@ -31,10 +31,10 @@ check "plain" {{ exec = "/bin/true" }}
 class Service:
     """`vipgossip scripts` on a socket of the test's own."""
 
-    def __init__(self, directory):
+    def __init__(self, directory, text=LISTED):
         self.directory = directory
         self.file = directory / "vipgossip.conf"
-        self.file.write_text(LISTED.format(directory))
+        self.file.write_text(text.format(directory))
         self.file.chmod(0o644)
         with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
             listener.bind(str(directory / "socket"))
@@ -98,6 +98,20 @@ def test_a_new_command_counts_only_if_nobody_else_can_write_the_file(service):
     assert service.run("root", "n1", "/bin/false") == 1
     service.file.chmod(0o664)
     assert service.run("root", "n1", "/bin/false") == REFUSED
+
+
+def test_a_script_configured_after_the_start_still_runs_while_the_file_is_broken(tmp_path):
+    service = Service(tmp_path, 'cluster = "c"\nvip "v" {{ address = "10.0.0.9" }}\n')
+    try:
+        assert service.run("root", "n1", "/bin/false") == REFUSED
+        with service.file.open("a") as file:
+            file.write('check "new" { exec = "/bin/false"  user = "root" }\n')
+        assert service.run("root", "n1", "/bin/false") == 1
+        service.file.write_text("cluster = ")
+        assert service.run("root", "n1", "/bin/false") == 1
+    finally:
+        service.process.terminate()
+        service.process.wait(5)
 
 
 def test_a_file_in_a_directory_that_others_can_write_does_not_count(service):

@@ -190,6 +190,25 @@ def test_upgrade_moves_the_vip_once_with_preempt_off_and_not_at_all_on_a_standby
     assert cluster.dual_ms() < 50
 
 
+def test_upgrade_runs_the_stop_script_as_root_only_with_the_socket_enabled(three, packages):
+    stops = three.root / "var/lib/vipgossip/stops"
+    three.cluster.config["vip"]["web"]["notify"] = {"stop": {
+        "exec": ["/bin/sh", "-c", "id -un >>/var/lib/vipgossip/stops"], "user": "root"}}
+    install_and_start(three, packages[0])
+    install(three, packages[1])
+    three.cluster.wait_holder("n1")
+    units = ("vipgossip-scripts.socket", "vipgossip-scripts.service")
+    assert three.run("is-active", *units).split() == ["inactive", "inactive"]
+    # Up to 1.6.0, the socket started its service only on demand.
+    three.call("sed", "-i", "/^Wants=/d", f"/lib/systemd/system/{units[0]}")
+    three.run("enable", "--now", units[0])
+    assert three.run("is-active", *units).split() == ["active", "inactive"]
+    install(three, packages[2])
+    three.cluster.wait_holder("n1")
+    three.run("stop", "vipgossipd")
+    assert stops.read_text().split() == ["vipgossip", "root", "root"]
+
+
 def test_upgrade_to_a_version_that_refuses_the_file_leaves_the_former_one_running(three, packages):
     install_and_start(three, packages[0])
     moved, pid = moves(three.cluster), three.show("MainPID")

@@ -31,7 +31,7 @@
 struct server {
     const char *path; /* the configuration file */
     FILE *log;
-    struct conf conf; /* loaded when the service started */
+    struct conf conf; /* the first version that was seen to have a `user` */
 };
 
 /* Loads the configuration, provided that only root can change it: anyone with write access could
@@ -138,6 +138,17 @@ static void serve(struct server *server, int client)
     (void)send(client, &code, sizeof(code), MSG_NOSIGNAL);
 }
 
+static bool has_user(const struct conf *conf)
+{
+    for (unsigned i = 0; i < conf->check_count; i++)
+        if (conf->checks[i].user.count > 0)
+            return true;
+    for (unsigned i = 0; i < conf->notify_count; i++)
+        if (conf->notifies[i].user.count > 0)
+            return true;
+    return false;
+}
+
 static int accept_all(struct server *server)
 {
     unsigned running = 0;
@@ -151,6 +162,8 @@ static int accept_all(struct server *server)
             running--;
         if (client < 0)
             continue;
+        if (!has_user(&server->conf)) /* the service may start before any script is configured */
+            (void)load(server);
         struct launch_process child;
         const int result = launch_fork(&child);
         if (result == 0) {

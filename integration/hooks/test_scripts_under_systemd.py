@@ -1,0 +1,116 @@
+# SPDX-License-Identifier: MIT
+"""Scripts on a host with a real systemd. Run by `scripts/test --long systemd`. The upgrade of the
+.deb is in packages/test_deb.py."""
+import pytest
+
+from lab import config, netns, paths, systemd
+
+pytestmark = pytest.mark.long
+SOCKET = "vipgossip-scripts.socket"
+SERVICE = "vipgossip-scripts.service"
+STATE = "var/lib/vipgossip"
+PAGE = "seq 20000 && seq 20000 >&2"
+
+
+def script(text, user="root"):
+    return {"exec": ["/bin/sh", "-c", text], **({"user": user} if user else {})}
+
+
+STOP = {"stop": script(f"sleep 0.5; id -un >>/{STATE}/stops")}
+
+
+class Host(systemd.Machine):
+    def sh(self, line):
+        done = self.call("sh", "-ec", line)
+        assert done.returncode == 0, done.stdout
+        return done.stdout.strip()
+
+    def lines(self, name):
+        path = self.root / STATE / name
+        return path.read_text().splitlines() if path.exists() else []
+
+    def service_pid(self):
+        return int(self.run("show", "-P", "MainPID", SERVICE))
+
+    def stop_daemon(self):
+        self.sh("systemctl stop vipgossipd")
+        assert self.show("Result") == "success", self.journal()
+
+
+@pytest.fixture
+def boot(make_cluster):
+    if systemd.missing():
+        pytest.skip(systemd.missing())
+
+    def start(notify, is_enabled=True, **changes):
+        cluster = make_cluster(1, **changes)
+        host = Host(cluster["n1"].host, "basic.target")
+        cluster.closers.append(host.close)
+        host.write("cluster.key", cluster.key)
+        host.write("vipgossip.conf", config.text(config.merge(cluster.config, {
+            "key_file": "/etc/vipgossip/cluster.key", "vip": {"web": {"notify": notify}}})), 0o644)
+        if is_enabled:
+            netns.run("systemctl", f"--root={host.root}", "enable", SOCKET)
+        host.boot()
+        cluster.wait_holder("n1")
+        return cluster, host
+
+    return start
+
+
+def upgrade(host):
+    """Runs the step with which the tarball and the .rpm end an upgrade."""
+    text = (paths.ROOT / "scripts/portable/setup").read_text()
+    (host.root / "setup").write_text(text.replace("@PREFIX@", "/usr/local"))
+    host.sh("sh /setup upgrade")
+
+
+def test_the_stop_script_runs_at_the_first_stop_after_a_boot(boot):
+    _, host = boot(STOP)
+    host.stop_daemon()
+    assert host.lines("stops") == ["root"]
+    assert "ordering cycle" not in host.sh("journalctl -b")
+
+
+def test_the_stop_script_runs_at_a_shutdown(boot):
+    _, host = boot(STOP)
+    host.stop()
+    assert host.lines("stops") == ["root"]
+
+
+def test_the_stop_script_runs_after_the_service_was_killed(boot):
+    cluster, host = boot(STOP)
+    killed = host.service_pid()
+    host.sh(f"systemctl kill --signal=KILL {SERVICE}")
+    cluster.wait_until(lambda: host.service_pid() not in (0, killed), "the service runs again")
+    host.stop_daemon()
+    assert host.lines("stops") == ["root"]
+
+
+def test_the_stop_script_runs_at_an_upgrade_that_finds_only_the_socket_active(boot):
+    cluster, host = boot(STOP)
+    host.sh(f"systemctl stop {SERVICE}")
+    upgrade(host)
+    assert host.lines("stops") == ["root"]
+    cluster.wait_holder("n1")
+    host.stop_daemon()
+    assert host.lines("stops") == ["root"] * 2
+
+
+def test_no_root_service_runs_unless_the_socket_is_enabled(boot):
+    _, host = boot(STOP, is_enabled=False)
+    upgrade(host)
+    assert host.run("is-active", SOCKET, SERVICE).split() == ["inactive"] * 2
+    assert host.lines("stops") == ["vipgossip"]
+
+
+@pytest.mark.parametrize("user", [None, "root"])
+def test_scripts_and_their_background_programs_may_print(boot, user):
+    leave = script(f"{PAGE}; while {PAGE}; do echo >>/{STATE}/rounds; sleep 0.2; done &", user)
+    cluster, host = boot({"master": leave, "stop": leave}, fail_open=False,
+                         check={"page": {**script(PAGE, user), "timeout": "10s", "rise": 1}})
+    cluster.wait_until(lambda: host.lines("rounds"), "the program has printed")
+    host.sh(f"systemctl restart {SERVICE}; systemctl reload vipgossipd")
+    before = len(host.lines("rounds"))
+    cluster.wait_until(lambda: len(host.lines("rounds")) > before + 2, "the program prints again")
+    host.stop_daemon()

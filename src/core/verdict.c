@@ -402,8 +402,7 @@ struct finding verdict_find(const struct core *core, uint8_t vip, const struct v
                             struct mono now)
 {
     ASSERT(vip < core->config.vip_count);
-    const uint64_t holders =
-        members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)));
+    const uint64_t holders = members_receiving_holders(core, vip);
     const struct subject subject = {
         .core = core,
         .facts = facts,

@@ -21,9 +21,9 @@ MUTANTS = {
         "? 1 : -1) * core->spread.held", "? 0 : 0) * core->spread.held")]},
     "a stale record counts as a move": {
         "core/election/election.c": [(
-            "left = members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_H",
+            "left = members_receiving_holders(core, vip);",
             "left = members_receiving(core, members_in_states(core, vip,\n"
-            "    IN_STATE(VIP_RELEASING) | IN_STATE(VIP_H")],
+            "    IN_STATE(VIP_RELEASING) | IN_STATE(VIP_HOLDING)));")],
         "core/holding/arbiter.c": [(
             "    if (holder != NODE_NONE &&\n        (holders == 0 ||",
             "    if (false &&\n        (holders == 0 ||")]},

@@ -31,9 +31,8 @@ bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded)
 static bool is_incumbent(const struct core *core, uint8_t vip, uint8_t node, enum vip_state state)
 {
     return state == VIP_HOLDING ||
-           (state == VIP_CLAIMING &&
-            (!members_can(core, node, CAN_WITHDRAW_CLAIM) ||
-             members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))) == 0));
+           (state == VIP_CLAIMING && (!members_can(core, node, CAN_WITHDRAW_CLAIM) ||
+                                      members_receiving_holders(core, vip) == 0));
 }
 
 /* Does a live node outside `excluded` claim or hold the VIP? A releasing node does not
@@ -95,7 +94,7 @@ static bool is_intruder(const struct core *core, uint8_t vip, const struct recor
 {
     if (!entry_has_contact(entry, CONTACT_ISOLATED))
         return false;
-    EACH_BIT (holder, members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))))
+    EACH_BIT (holder, members_receiving_holders(core, vip))
         if (!entry_has_contact(members_entry(core, holder, vip), CONTACT_ISOLATED) &&
             members_can(core, holder, CAN_REPORT_CONTACT))
             return true;
@@ -275,7 +274,7 @@ uint64_t election_successors(const struct core *core, uint8_t vip, uint8_t holde
 uint8_t election_holder(const struct core *core, uint8_t vip)
 {
     uint8_t holder = NODE_NONE;
-    uint64_t left = members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)));
+    uint64_t left = members_receiving_holders(core, vip);
     left = left != 0
                ? left
                : members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_RELEASING)));

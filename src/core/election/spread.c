@@ -165,17 +165,12 @@ static bool may_be_held_unseen(const struct core *core, uint8_t vip)
     return own_is_isolated(core, vip) || why_failover_waits(core, vip) != REASON_NONE;
 }
 
-static uint64_t receiving_holders(const struct core *core, uint8_t vip)
-{
-    return members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)));
-}
-
 /* Are the loads to be trusted? A VIP with two holders means that nodes disagree on who is alive.
  * A holder that ranks lower than others is about to lose its VIP, or to recover. */
 static bool is_settled(const struct core *core, const struct plan *plan)
 {
     for (const struct unit *unit = plan->units; unit < plan->units + plan->count; unit++) {
-        const uint64_t holders = receiving_holders(core, unit->vip);
+        const uint64_t holders = members_receiving_holders(core, unit->vip);
         if ((holders & (holders - 1)) != 0 || (holders & ~unit->tied) != 0 ||
             may_be_held_unseen(core, unit->vip))
             return false;
@@ -215,11 +210,11 @@ static void find_new_equals(struct core *core, const struct plan *plan)
     __builtin_memcpy(spread->tied, tied, sizeof tied);
 }
 
-/* Has any VIP of the unit two holders? */
+/* Does any VIP of the unit have two holders? */
 static bool is_split(const struct core *core, const struct unit *unit)
 {
     EACH_BIT (vip, group_vips(core, unit->vip)) {
-        const uint64_t holders = receiving_holders(core, vip);
+        const uint64_t holders = members_receiving_holders(core, vip);
         if ((holders & (holders - 1)) != 0)
             return true;
     }

@@ -264,7 +264,7 @@ static bool is_held_for_stopping(const struct core *core, uint8_t vip)
 /* Does a live peer that is not deaf hold the address for this service? */
 static bool is_held_for(const struct core *core, uint8_t vip, uint32_t service)
 {
-    EACH_BIT (node, members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)))) {
+    EACH_BIT (node, members_receiving_holders(core, vip)) {
         const struct record_vip *entry = peer_entry(core, node, vip);
         if (entry != NULL && entry->service == service && is_incumbent(entry))
             return true;

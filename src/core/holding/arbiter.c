@@ -52,8 +52,7 @@ static void observe_holder(struct core *core, uint8_t vip)
     arbiter->unheld_since =
         holder != NODE_NONE ? MONO_NEVER : mono_min(arbiter->unheld_since, core->now);
     /* A node that resumes after a stall may report a VIP that it has long lost. */
-    const uint64_t holders =
-        members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)));
+    const uint64_t holders = members_receiving_holders(core, vip);
     if (holder != NODE_NONE &&
         (holders == 0 || (arbiter->holder != NODE_NONE && (holders & BIT(arbiter->holder)) != 0)))
         return;

@@ -250,6 +250,11 @@ uint64_t members_in_states(const struct core *core, uint8_t vip, unsigned states
     return ret;
 }
 
+uint64_t members_receiving_holders(const struct core *core, uint8_t vip)
+{
+    return members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING)));
+}
+
 uint32_t members_busy_vips(const struct core *core, uint8_t node)
 {
     uint32_t busy = 0;

@@ -19,6 +19,8 @@ void members_note_closed(struct core *core, uint8_t node);
 #define HAS_VIP         (IN_STATE(VIP_CLAIMING) | IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING))
 /* Returns the live nodes, including this one, that have the VIP in one of `states`. */
 uint64_t members_in_states(const struct core *core, uint8_t vip, unsigned states);
+/* Returns the VIP's live holders, except peers that report receiving no traffic [SPEC R78]. */
+uint64_t members_receiving_holders(const struct core *core, uint8_t vip);
 /* Returns the bitmask of VIPs that the node claims, holds or is releasing. */
 uint32_t members_busy_vips(const struct core *core, uint8_t node);
 /* Maps each local VIP to its entry in the member's record. */

@@ -3,6 +3,8 @@
 Debian 13, which get the same .deb. Run by `scripts/test --long deb`."""
 import contextlib
 import re
+import shlex
+import shutil
 import subprocess
 import time
 
@@ -59,7 +61,7 @@ def commands_of_the_notes(folder):
         (folder / name).touch()
     notes = subprocess.run([paths.ROOT / "scripts/release-notes", folder, REPOSITORY, "v1"],
                            capture_output=True, text=True, timeout=30, check=True).stdout
-    return re.search(r"```sh\n(.*?)```", notes, re.S)[1].splitlines(True)
+    return re.search(r"```sh\n(.*?)```", notes, re.S)[1]
 
 
 def paste_beside_the_release(host, commands):
@@ -89,9 +91,11 @@ def answers(net, during=lambda: None):
 
 def test_one_block_on_each_host_gives_a_vip_that_fails_over(site, tmp_path, capsys):
     net, (first, second) = site.net, site.hosts
-    download, install = commands_of_the_notes(tmp_path)
-    paste_beside_the_release(first, download)
-    paste_beside_the_release(second, download + install)
+    # The first host gets the .deb that the README builds. The second follows a release's notes.
+    [build] = quick_start.blocks(HEADING, "bash")
+    assert shlex.split(build, comments=True) == ["scripts/package"]
+    shutil.copy(stock.package(), first.home)
+    paste_beside_the_release(second, commands_of_the_notes(tmp_path))
     status = quick_start.blocks(HEADING)[-1]
     example = stock.localize(*quick_start.blocks(HEADING, ""))
     block = site.make_block()

@@ -248,6 +248,50 @@ static void test_a_stale_record_is_no_change_of_holder(void **unused)
     free(core);
 }
 
+/* Spreads three VIPs, of which the first two are a group, and holds them all. */
+static struct core *holder_of_a_group(void)
+{
+    struct core_config config = default_config();
+    config.spread = true;
+    config.node_count = 2;
+    config.vip_count = 3;
+    for (uint8_t vip = 1; vip < config.vip_count; vip++) {
+        config.vips[vip] = config.vips[0];
+        config.vips[vip].id += vip;
+    }
+    config.vips[0].group = config.vips[1].group = 1;
+    struct core *core = serve_core(&config);
+    tick(core, 1000);
+    for (uint8_t vip = 0; vip < config.vip_count; vip++) {
+        step(core, 1000,
+             (struct event){.type = EVENT_ADDRESS,
+                            .address = {.vip = vip, .change = ADDRESS_ADDED}});
+        assert_int_equal(core->arbiters[vip].state, VIP_HOLDING);
+    }
+    return core;
+}
+
+/* A node of 1.5.0 that has yielded a group's leading VIP claims it back to even out the loads, and
+ * keeps the other VIPs meanwhile. Those have two holders until its claim is followed [SPEC R157].
+ */
+static void test_a_holder_follows_a_claim_for_a_group_that_has_two_holders(void **unused)
+{
+    (void)unused;
+    struct core *core = holder_of_a_group();
+    struct record peer = core->record;
+    peer.node = core->config.nodes[1].id;
+    peer.unheard_count = 0;
+    peer.vips[0].state = VIP_CLAIMING;
+    peer.vips[1].state = VIP_HOLDING;
+    peer.vips[2].state = VIP_STANDBY;
+    hear(core, 1, &peer);
+    let_election_settle(core);
+    assert_int_equal(core->arbiters[0].state, VIP_RELEASING);
+    assert_int_equal(core->arbiters[1].state, VIP_RELEASING);
+    assert_int_equal(core->arbiters[2].state, VIP_HOLDING);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -263,6 +307,7 @@ int main(void)
         cmocka_unit_test(test_two_are_not_shown_to_each_other_with_every_record),
         cmocka_unit_test(test_a_holder_announces_itself_when_a_node_has_removed_the_vip),
         cmocka_unit_test(test_a_stale_record_is_no_change_of_holder),
+        cmocka_unit_test(test_a_holder_follows_a_claim_for_a_group_that_has_two_holders),
     };
     return cmocka_run_group_tests_name("core_rivals", tests, NULL, NULL);
 }

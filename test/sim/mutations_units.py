@@ -95,6 +95,8 @@ UNITS = QUORUM_UNITS | {
             "a->is_superseded == b->is_superseded", "true")]},
     },
     "core_split_brain": {
+        "a split group ignores a claim": {"core/election/spread.c": [(
+            "(best.is_claimed || (", "((best.is_claimed && !is_split(core, unit)) || (")]},
         "a removed VIP hides a release": {"core/holding/split_brain.c": [(
             "unlisted |= BIT(node);", "")]},
         "a release in missed records goes unnoticed": {"core/holding/split_brain.c": [(

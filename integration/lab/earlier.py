@@ -19,6 +19,7 @@ V1_2 = "1670e8b307ea229cefe2a611f15dd5bcbff29382"  # the last release without pa
 V1_3 = "fb901ba5de429f2329d6806d6c905e3e851c595f"  # the last that probes only from 0.0.0.0 and ::
 V1_4 = "a90644500ff88a64508f9445c44a20306af399f5"  # the last that tests connections with a reset
 V1_5 = "4f915d0c489399349bb050232006aaadd8a0f4aa"  # the last without holder_only
+V1_6 = "36b1db9179d1813fd9e637d2e41cdb499abe825d"  # the first that notes having held a VIP
 PROGRAMS = ("vipgossipd", "vipgossip", "libexec/vipgossip-engine", "libexec/vipgossip-checker")
 BUILD_SECONDS = 600
 

@@ -26,6 +26,7 @@ CHECKER = "vipgossip-check"  # what the kernel keeps of its name
 
 @pytest.fixture(scope="session", params=[
     pytest.param(earlier.commit(), id="previous"),
+    pytest.param(earlier.V1_5, id="1.5.0", marks=pytest.mark.long),
     pytest.param(earlier.V1_4, id="1.4.0", marks=pytest.mark.long),
     pytest.param(earlier.V1_3, id="1.3.0", marks=pytest.mark.long),
     pytest.param(earlier.V1_2, id="1.2.0", marks=pytest.mark.long),
@@ -260,6 +261,31 @@ def test_what_a_node_keeps_is_read_by_the_other_version(mixed, programs, version
     cluster.quiet(1, lambda: cluster.holders() == {"n2"})
     assert node.tool("undrain").returncode == 0
     cluster.settle("n1", seconds=30)
+
+
+@pytest.mark.parametrize("is_container", (False, True), ids=("host", "container"))
+@pytest.mark.parametrize("version", VERSIONS)
+@pytest.mark.parametrize("programs", [earlier.commit()], ids=["previous"], indirect=True)
+@timing.sensitive()
+def test_a_node_that_has_held_a_vip_does_not_wait_in_the_other_version(make_cluster, programs,
+                                                                       version, is_container):
+    """Without the file `held`, it would wait for its peer as after a boot [SPEC R40]."""
+    cluster = make_cluster(2, pause_tolerance="3s")
+    node = cluster["n1"]
+    note = node.state / "held" if is_container else node.socket.with_name("control.sock.held")
+
+    def ms_until_held(running):
+        node.programs = programs[running]
+        begin = time.monotonic()
+        node.start(env={"container": "docker"} if is_container else None)
+        cluster.wait_holder("n1")
+        waited_ms = (time.monotonic() - begin) * 1000
+        cluster.wait_until(note.read_text, "n1 has noted that it holds a VIP")
+        node.stop_cleanly()
+        return waited_ms
+
+    assert ms_until_held(version) >= 4000
+    timing.assert_below(ms_until_held(other(version)), 3000, "a start of the other version")
 
 
 @timing.sensitive()

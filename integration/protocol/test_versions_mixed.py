@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """A cluster mixed with 1.2.0 is as safe as 1.2.0, where the two decide by different rules. Each
 test also runs with either release alone: 1.2.0 is the baseline, and later releases promise more.
-A cluster mixed with 1.3.0 or 1.4.0 keeps all of those promises."""
+A cluster mixed with 1.3.0 or later keeps all of those promises."""
 import signal
 import time
 
@@ -13,7 +13,7 @@ from lab.cluster import remember, wait_sole
 
 OLD, NEW = "1.2.0", "this"
 COMMITS = {OLD: earlier.V1_2, "1.3.0": earlier.V1_3, "1.4.0": earlier.V1_4,
-           "1.5.0": earlier.V1_5}
+           "1.5.0": earlier.V1_5, "1.6.0": earlier.V1_6}
 OTHER_VIP = "10.77.0.101"
 LEASE_MS = 800
 

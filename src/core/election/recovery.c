@@ -44,7 +44,7 @@ static bool is_healthy(const struct core *core, uint8_t vip, uint8_t node)
 
 static bool has_other_healthy_holder(const struct core *core, uint8_t vip)
 {
-    EACH_BIT (holder, members_receiving(core, members_in_states(core, vip, IN_STATE(VIP_HOLDING))))
+    EACH_BIT (holder, members_receiving_holders(core, vip))
         if (holder != core->config.self && is_healthy(core, vip, holder))
             return true;
     return false;

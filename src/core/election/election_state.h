@@ -34,7 +34,7 @@ struct recovery {
     bool served_last;          /* this node was the holder when `has_try` was last renewed */
     uint8_t holder;            /* the latest holder, also while there is none; at first NODE_NONE */
     struct mono healthy_since; /* of that holder, or MONO_NEVER */
-    struct mono starts_until;  /* a holder that has been unhealthy all along may need until then */
+    struct mono starts_until;  /* that holder's service gets until then to start */
     struct mono turn;          /* when the try begins, or MONO_NEVER */
     uint64_t checks;           /* bitmask of the checks that are being tried */
 };

@@ -17,6 +17,10 @@
 /* A busy holder may report a failure this much later than its check's settings allow. */
 #define LATE_FAILURE_NS (5 * NS_PER_S)
 
+/* The checker repeats a failed start after 15 s. A try must not displace a new holder before that:
+ * the holder has used up its own try, so the VIP could not come back. */
+#define SECOND_START_NS (20 * NS_PER_S)
+
 /* The turns of this many ranks are spread over one heartbeat interval. */
 #define RANKS_MAX 4U
 
@@ -72,6 +76,8 @@ static void renew_try(struct core *core, uint8_t vip)
     }
 }
 
+/* A holder that arrives unhealthy shows no change if its service is broken, so it gets the whole
+ * reaction time to start. */
 static void follow_holder(struct core *core, uint8_t vip)
 {
     struct recovery *recovery = &core->recoveries[vip];
@@ -85,7 +91,8 @@ static void follow_holder(struct core *core, uint8_t vip)
     }
     if (holder != NODE_NONE && is_healthy(core, vip, holder)) {
         recovery->healthy_since = mono_min(recovery->healthy_since, core->now);
-        recovery->starts_until = (struct mono){0};
+        recovery->starts_until =
+            mono_min(recovery->starts_until, mono_add(core->now, SECOND_START_NS));
     } else {
         recovery->healthy_since = MONO_NEVER;
     }

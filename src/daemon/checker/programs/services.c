@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define RETRY_MS 15000
+#define RETRY_MS 15000 /* failed standbys wait for the first retry [SPEC R166] */
 
 /* A failed stop is retried quickly at first, because the next holder may be waiting for the unit to
  * stop. */

@@ -226,6 +226,20 @@ static void test_a_node_that_is_cut_off_during_its_try_yields_to_a_working_one(v
     assert_true(site_warns_of(site, A));
 }
 
+static void test_a_successor_may_repeat_a_failed_start(void **state)
+{
+    struct site *site = *state;
+
+    site_start(site);
+    site->nodes[B].service = FAILS_TO_START;
+    break_service(site, A);
+    site_run(site, 15);
+    site->nodes[B].service = WORKS;
+    site_run(site, GOOD_MINUTE_S);
+    expect_server(site, B);
+    assert_int_equal(site->moves[0], 1);
+}
+
 static void test_the_successor_of_a_dead_holder_gets_time_to_start(void **state)
 {
     struct site *site = *state;
@@ -291,6 +305,7 @@ int main(void)
         TEST(test_a_failed_node_takes_nothing_after_it_was_cut_off),
         TEST(test_the_failure_returns_if_a_try_is_interrupted),
         TEST(test_a_node_that_is_cut_off_during_its_try_yields_to_a_working_one),
+        TEST(test_a_successor_may_repeat_a_failed_start),
         TEST(test_the_successor_of_a_dead_holder_gets_time_to_start),
         TEST(test_a_broken_successor_of_a_dead_holder_is_replaced),
         TEST(test_a_try_leaves_another_vip_of_the_check_with_its_working_holder),

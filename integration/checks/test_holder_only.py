@@ -14,8 +14,8 @@ NEW_TRY = 8  # seconds; with QUICK, a holder that is healthy for this long renew
 
 
 class Pair:
-    def __init__(self, make_cluster, check=None, **changes):
-        self.cluster = make_cluster(2, **changes)
+    def __init__(self, make_cluster, check=None, count=2, **changes):
+        self.cluster = make_cluster(count, **changes)
         self.cluster.directory.chmod(0o755)
         self.check = {"holder_only": True, "interval": "100ms", "timeout": "5s", **(check or {})}
         for name, node in self.cluster.nodes.items():
@@ -279,3 +279,25 @@ def test_a_success_while_the_hook_stops_the_service_does_not_end_the_start_perio
     pair.wait_passing("n1")
     pair.stop_serving("n1")
     cluster.wait_holder("n2", seconds=15)  # well within start_period
+
+
+@timing.sensitive()
+def test_the_webhook_posts_no_recovery_until_a_retried_check_passes(make_cluster, api):
+    """A failed check gets its own message only while a standby is left, so this needs n3."""
+    pair = Pair(make_cluster, {**QUICK, "start_period": "6s"}, count=3,
+                webhook="http://127.0.0.1:9100/")
+    receiver = api(pair.cluster, "n1", {"/": (204, {}, b"")})
+    cluster = pair.start()
+
+    def has_posted(text):
+        return any(text in str(body) for body in receiver.bodies)
+
+    pair.fail_over()
+    cluster.wait_until(lambda: has_posted("check app fails on n1"), "the failure is posted")
+    assert cluster["n3"].tool("drain").returncode == 0
+    cluster.quiet(NEW_TRY + 6, lambda: cluster.holders() == {"n2"})
+    pair.stop_serving("n2")
+    cluster.wait_until(lambda: has_posted("by n1: check app failed on n2"), "the move is posted")
+    assert not has_posted("works again")
+    pair.serve("n1")
+    cluster.wait_until(lambda: has_posted("works again"), "the recovery is posted")

@@ -18,8 +18,8 @@ MARGIN = 1.05
 KNOWN = {
     ("bench_beat", 3): (BEATS, 5170),
     ("bench_beat", 20): (BEATS, 26070),
-    ("bench_datagram", 3): (2 * BEATS, 2740),
-    ("bench_datagram", 20): (19 * BEATS, 2940),
+    ("bench_datagram", 3): (2 * BEATS, 2715),
+    ("bench_datagram", 20): (19 * BEATS, 2540),
 }
 
 

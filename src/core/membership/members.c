@@ -132,14 +132,6 @@ static void init_node(struct core *core, uint8_t node)
         member->entry[vip] = ENTRY_NONE;
 }
 
-bool members_is_live(const struct core *core, uint8_t node)
-{
-    if (node == core->config.self)
-        return core->phase != PHASE_LEAVING && core->phase != PHASE_STOPPED;
-    const struct member *member = &core->members[node];
-    return member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT;
-}
-
 /* Did the node crash? Its newest record is then its last will [SPEC R44]. */
 bool members_has_crashed(const struct core *core, uint8_t node)
 {

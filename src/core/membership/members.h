@@ -39,7 +39,13 @@ bool members_port_is_closed(const struct member *member);
 /* Like members_port_is_closed(), but also counts reports that may come from a firewall on one of
  * the paths to the node. */
 bool members_port_may_be_closed(const struct member *member);
-bool members_is_live(const struct core *core, uint8_t node);
+static inline bool members_is_live(const struct core *core, uint8_t node)
+{
+    if (node == core->config.self)
+        return core->phase != PHASE_LEAVING && core->phase != PHASE_STOPPED;
+    const struct member *member = &core->members[node];
+    return member->state == MEMBER_ALIVE || member->state == MEMBER_SUSPECT;
+}
 /* Is a heartbeat from the node itself, not relayed, overdue? Also true for unknown and dead nodes
  * [SPEC R14]. */
 bool members_is_missing(const struct core *core, uint8_t node, struct mono now);

@@ -131,7 +131,11 @@ def test_a_crash_fails_over_to_a_node_whose_nginx_was_restarted_under_load(make_
 
 
 def test_a_preferred_node_whose_unit_cannot_start_soon_returns_the_vip(make_site):
-    site = make_site()
+    # Mode quorum would add nginx's graceful stop, of up to 5 s, as it does to any planned move.
+    site = make_site(files=drop_in("ExecStop="))
+    # The witness boots last. Until it votes, n2 has no majority without n1.
+    site.cluster.wait_until(
+        lambda: not any(host.facts()["abstains_ms"] for host in site.hosts.values()), "all vote")
     site.sh("n1", "systemctl stop vipgossipd; echo nonsense >/etc/nginx/conf.d/broken.conf")
     site.wait_served("n2")
 

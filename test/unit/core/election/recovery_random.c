@@ -42,10 +42,11 @@ static void draw_site(struct site *site, uint64_t *random)
     config->node_count = (uint8_t)(2 + draw(random, SITE_NODES_MAX - 1));
     config->mode = config->node_count > 2 && draw(random, 2) == 0 ? VIP_QUORUM : VIP_AVAILABLE;
     config->fail_open = true;
-    config->preempt = draw(random, 4) != 0;
+    /* VIPs that share a check must stay together, or two nodes would have served last. */
+    const bool may_divide = site->layout != SHARED_CHECK;
+    config->preempt = draw(random, 4) != 0 || !may_divide;
     config->preempt_delay_ns = draw(random, 4) == 0 ? 5 * NS_PER_S : 0;
-    /* With a shared check, equal nodes would divide the VIPs, and two nodes would serve last. */
-    const bool are_equal = site->layout != SHARED_CHECK && draw(random, 2) == 0;
+    const bool are_equal = may_divide && draw(random, 2) == 0;
     config->spread = are_equal && draw(random, 2) == 0;
     for (uint8_t node = 0; node < config->node_count; node++) {
         config->priority[node] = (uint8_t)(are_equal ? 100 : 100 + 10 * draw(random, 9) + node);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "checks/task.h"
 
-#include "common/bits.h"
 #include "common/span.h"
 #include "conf/pause.h"
 
@@ -180,16 +179,6 @@ void task_run_now(struct task *task)
         start_in(task, 0);
 }
 
-/* Do the VIPs keep a holder if the check fails on every node? */
-static bool fails_open(const struct task *task)
-{
-    EACH_BIT (vip, conf_check_vips(task->conf, task->check))
-        EACH_BIT (other, conf_vip_group(task->conf, vip))
-            if (!task->conf->vips[other].fail_open)
-                return false;
-    return true;
-}
-
 void task_follow(struct task *task, struct holding holding)
 {
     const struct holding before = task->holding;
@@ -199,7 +188,8 @@ void task_follow(struct task *task, struct holding holding)
         task->takeover_ns = uv_hrtime();
     /* Without fail_open, the start's retry must get its chance: after a power cut, the first start
      * may fail on every node. */
-    if ((holding.failed & ~before.failed) != 0 && fails_open(task))
+    if ((holding.failed & ~before.failed) != 0 &&
+        conf_find_vip_without_fail_open(task->conf, task->check) == NULL)
         task->takeover_ns = 0;
     if (before.starting != 0 && holding.starting == 0)
         task_run_now(task);

@@ -364,24 +364,13 @@ static void note_url(const struct notes *notes, const char *owner, const char *u
         add_note(notes, "%s: the URL %s", owner, warning);
 }
 
-/* Returns a VIP without fail_open that the check's failure affects, or NULL. */
-static const struct conf_vip *find_vip_without_fail_open(const struct conf *conf,
-                                                         const struct conf_check *check)
-{
-    EACH_BIT (checked, conf_check_vips(conf, check))
-        EACH_BIT (vip, conf_vip_group(conf, checked))
-            if (!conf->vips[vip].fail_open)
-                return &conf->vips[vip];
-    return NULL;
-}
-
 void conf_notes_no_retry(const struct conf *conf, void (*note)(void *arg, const char *text),
                          void *arg)
 {
     const struct notes notes = {.note = note, .arg = arg};
     for (int i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
-        const struct conf_vip *vip = find_vip_without_fail_open(conf, check);
+        const struct conf_vip *vip = conf_find_vip_without_fail_open(conf, check);
         if (check->holder_only && check->weight == 0 && vip != NULL)
             add_note(&notes,
                      "check \"%s\" has holder_only, but fail_open is off: once it has failed on "

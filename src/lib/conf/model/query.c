@@ -2,6 +2,7 @@
 /* Lookups in a parsed configuration, values derived from it, and its integrity check. */
 #include "conf/query.h"
 
+#include "common/bits.h"
 #include "common/number.h"
 #include "common/span.h"
 #include "conf/change.h"
@@ -127,6 +128,16 @@ uint32_t conf_vip_group(const struct conf *conf, unsigned vip)
     for (unsigned i = 0; i < conf->vip_count && group[0] != '\0'; i++)
         ret |= (uint32_t)(strcmp(conf->vips[i].group, group) == 0) << i;
     return ret;
+}
+
+const struct conf_vip *conf_find_vip_without_fail_open(const struct conf *conf,
+                                                       const struct conf_check *check)
+{
+    EACH_BIT (checked, conf_check_vips(conf, check))
+        EACH_BIT (vip, conf_vip_group(conf, checked))
+            if (!conf->vips[vip].fail_open)
+                return &conf->vips[vip];
+    return NULL;
 }
 
 int conf_check_index(const struct conf *conf, const char *name)

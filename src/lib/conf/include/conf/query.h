@@ -50,6 +50,10 @@ uint32_t conf_pool_vips(const struct conf *conf); /* the VIPs of all pools */
 /* Returns one bit per VIP that moves together with `vip`, itself included. */
 uint32_t conf_vip_group(const struct conf *conf, unsigned vip);
 
+/* Returns a VIP that loses its holder if the check makes every node unhealthy, or NULL. */
+const struct conf_vip *conf_find_vip_without_fail_open(const struct conf *conf,
+                                                       const struct conf_check *check);
+
 /* Returns one bit per VIP that the check applies to. */
 uint32_t conf_check_vips(const struct conf *conf, const struct conf_check *check);
 /* Returns one bit per VIP with which units or checks start and stop. */

@@ -44,6 +44,9 @@ add_test(NAME sim_campaign
 add_test(NAME sim_campaign_quorum
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/campaign.py $<TARGET_FILE:vipgossip-sim> quorum)
 add_test(NAME sim_open COMMAND vipgossip-sim --open --runs 6 --hours 0.05 --cheap-signatures)
+# In this history, a suspect's rounds end seconds before it may be declared dead.
+add_test(NAME sim_early_rounds
+  COMMAND vipgossip-sim --nodes 3 --seed 1798943716410 --runs 1 --hours 0.1 --cheap-signatures)
 add_test(NAME sim_usage
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/usage.py $<TARGET_FILE:vipgossip-sim>)
 vg_strict_only(sim_usage)

@@ -61,15 +61,14 @@ MUTANTS = {
         "    suspicion->rounds = suspicion->rounds > SUSPICION_ROUNDS ? SUSPICION_ROUNDS "
         ": suspicion->rounds;\n")]},
     "one round is enough": {"core/detection/suspicion.c": [(
-        "    if (suspicion->rounds == SUSPICION_ROUNDS) {\n        suspicion->kind",
-        "    if (suspicion->rounds == 1) {\n        suspicion->kind")]},
+        "    if (suspicion->rounds == SUSPICION_ROUNDS) {\n        await_death",
+        "    if (suspicion->rounds == 1) {\n        await_death")]},
     "a holder is dead before its deadline": {"core/detection/suspicion.c": [(
-        "        suspicion->next = mono_max(suspicion->next, earliest_death(core, node));",
-        "        (void)earliest_death;")]},
+        "if (mono_before(core->now, death)) {", "if (false) {")]},
     "a closed port shortens the questions": {"core/detection/suspicion.c": [(
-        "    if (suspicion->rounds == SUSPICION_ROUNDS) {\n        suspicion->kind",
+        "    if (suspicion->rounds == SUSPICION_ROUNDS) {\n        await_death",
         "    bool hint = suspicion->kind == SUSPICION_HINT;\n"
-        "    if (suspicion->rounds == (hint ? 4 : SUSPICION_ROUNDS)) {\n        suspicion->kind")]},
+        "    if (suspicion->rounds == (hint ? 4 : SUSPICION_ROUNDS)) {\n        await_death")]},
     "a reload forgets who is there": {"core/membership/members.c": [(
         "if ((reload->nodes & BIT(node)) != 0) {",
         "if ((reload->nodes & BIT(node)) != 0 || node != core->config.self) {")]},

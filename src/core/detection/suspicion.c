@@ -288,18 +288,30 @@ static uint64_t patience_ns(const struct core *core, uint8_t node)
     return mono_elapsed(earliest_death(core, node), mono_add(core->now, rest_ns));
 }
 
+/* Rounds that began early end before the suspect may be declared dead. The timer keeps running
+ * until then, because it also triggers the probes on the link [SPEC R49, R74]. */
+static void await_death(struct core *core, uint8_t node, struct suspicion_outcome *outcome)
+{
+    struct suspicion *suspicion = &core->suspicions[node];
+    const struct mono death = earliest_death(core, node);
+    if (mono_before(core->now, death)) {
+        suspicion->next =
+            mono_min(death, mono_add(core->now, members_interval(&core->members[node])));
+        return;
+    }
+    suspicion->kind = SUSPICION_NONE;
+    members_set_state(core, node, MEMBER_DEAD, REASON_NO_ANSWER);
+    outcome->died |= BIT(node);
+}
+
 static void advance_suspicion(struct core *core, uint8_t node, struct suspicion_outcome *outcome)
 {
     const struct member *member = &core->members[node];
     struct suspicion *suspicion = &core->suspicions[node];
-    if (suspicion->rounds == SUSPICION_ROUNDS)
-        suspicion->next = mono_max(suspicion->next, earliest_death(core, node));
     if (!mono_reached(core->now, suspicion->next))
         return;
     if (suspicion->rounds == SUSPICION_ROUNDS) {
-        suspicion->kind = SUSPICION_NONE;
-        members_set_state(core, node, MEMBER_DEAD, REASON_NO_ANSWER);
-        outcome->died |= BIT(node);
+        await_death(core, node, outcome);
         return;
     }
     if (suspicion->parts_left > 0) {

@@ -14,6 +14,7 @@
 #include "detection/reach.h"
 #include "election/election.h"
 #include "election/group.h"
+#include "election/recovery.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "membership/members.h"
@@ -322,6 +323,10 @@ static struct finding judge_holder(const struct subject *subject)
     if (fails_general_check(core, subject->holder) ||
         (entry->unhealthy != 0 && !subject->facts->is_starting))
         return judge_unhealthy_holder(subject);
+    /* An outage ends when a try has succeeded, not each time that one begins. */
+    if (!subject->facts->was_served &&
+        recovery_is_unconfirmed(core, vip, subject->holder, subject->now))
+        return found(VERDICT_DOWN, CAUSE_UNCONFIRMED, holder);
     if (is_untested)
         return found(VERDICT_UNKNOWN, CAUSE_LINK_UNTESTED, holder);
     const uint64_t unanswered = find_unanswered(subject);

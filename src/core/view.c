@@ -194,6 +194,14 @@ void core_view_check(const struct core *core, uint8_t check, struct mono now,
                                .decides = health_decides(core, check)};
 }
 
+enum tries core_view_tries(const struct core *core, uint8_t vip)
+{
+    const struct recovery *recovery = &core->recoveries[vip];
+    if (recovery->failed_nodes == 0)
+        return TRIES_NONE;
+    return recovery->round.number == 0 ? TRIES_FIRST_ROUND : TRIES_LATER_ROUND;
+}
+
 const struct core_counters *core_counters(const struct core *core)
 {
     return &core->counters;

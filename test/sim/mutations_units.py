@@ -179,13 +179,25 @@ UNITS = QUORUM_UNITS | {
     },
     "core_recovery_random": {
         "a failed standby never tries again": {"core/election/recovery.c": [(
-            "recovery->has_try = true;", "recovery->has_try = false;")]},
+            "        recovery->has_try = true;", "")]},
+        "there is no second round": {"core/election/recovery.c": [(
+            "recovery->has_try = true;\n    if (pause_ns", "if (pause_ns")]},
+        "the pause between rounds does not grow": {"core/election/recovery.c": [(
+            "first_ns << core->recoveries[vip].round.number", "first_ns")]},
+        "a slow start never gets more time": {"core/election/recovery.c": [(
+            " << doublings", " << 0 * doublings")]},
         "a try is never used up": {"core/election/recovery.c": [(
             "[other].has_try = false;", "[other].has_try = true;")]},
         "the node that served last does not go last": {"core/election/recovery.c": [(
             "served_last = recovery->holder == core->config.self;", "served_last = false;")]},
     },
     "core_recovery": {
+        "every move restarts the pause": {"core/election/recovery.c": [(
+            "if ((round->holders & BIT(holder)) == 0)", "if (true)")]},
+        "good health does not reset the rounds": {"core/election/recovery.c": [(
+            "recovery->failed_nodes = 0;", "")]},
+        "a repeated try ends the outage": {"core/verdict.c": [(
+            "!subject->facts->was_served &&", "false &&")]},
         "a last resort gets no time to start": {"core/election/recovery.c": [(
             "until = recovery->starts_until;", "until = core->now;")]},
         "a shared failure's end starts a try": {"core/election/recovery.c": [(

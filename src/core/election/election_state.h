@@ -28,15 +28,25 @@ struct take {
     struct mono since; /* when `number` was learnt */
 };
 
+/* A round of tries, and the pause after it. Each node counts the rounds itself [SPEC R166]. */
+struct round {
+    uint8_t number;           /* in this outage, from 0 */
+    uint64_t holders;         /* bitmask of the nodes that have taken the VIP in this round */
+    struct mono paused_since; /* when the last of them did, or else when the round began */
+};
+
 /* This node's try to serve a VIP in spite of an old holder_only failure [SPEC R166]. */
 struct recovery {
     bool has_try;
-    bool served_last;          /* this node was the holder when `has_try` was last renewed */
+    bool served_last;          /* this node was the last holder in good health */
     uint8_t holder;            /* the latest holder, also while there is none; at first NODE_NONE */
+    bool was_unhealthy;        /* that holder has been unhealthy since it last took the VIP */
     struct mono healthy_since; /* of that holder, or MONO_NEVER */
     struct mono starts_until;  /* that holder's service gets until then to start */
     struct mono turn;          /* when the try begins, or MONO_NEVER */
     uint64_t checks;           /* bitmask of the checks that are being tried */
+    uint64_t failed_nodes;     /* bitmask of the nodes with such a failure in this outage */
+    struct round round;
 };
 
 /* Where the VIPs belong if they are spread. This breaks ties in the election [SPEC R155]. */

@@ -2,8 +2,9 @@
 /*
  * recovery: a standby cannot run a holder_only check, so it never learns that its service would
  * work again. When no node is healthy, clients have little to lose, and the standby tries: it
- * reports itself healthy until the check has a new result. Each node gets one try per outage, so a
- * service that is broken everywhere does not keep the VIP moving [SPEC R166].
+ * reports itself healthy until the check has a new result. Each node gets one try per round. The
+ * pause between rounds doubles, so a service that is broken everywhere moves the VIP ever more
+ * rarely, and yet a repair on any node is found [SPEC R166].
  *
  * A try changes only this node's record, so all releases still agree on the holder.
  */
@@ -18,14 +19,22 @@
 #define LATE_FAILURE_NS (5 * NS_PER_S)
 
 /* The checker repeats a failed start after 15 s. A try must not displace a new holder before that:
- * the holder has used up its own try, so the VIP could not come back. */
+ * the holder has used up its own try, so the VIP could not come back in this round. */
 #define SECOND_START_NS (20 * NS_PER_S)
 
 /* The turns of this many ranks are spread over one heartbeat interval. */
 #define RANKS_MAX 4U
 
-/* The node that served last waits this much longer than all others, plus one heartbeat. */
+/* The time for another node's takeover to show, before the node that served last begins its try. */
 #define LAST_TURN_NS (500 * NS_PER_MS)
+
+/* The pause and a new holder's time to start double with each round, up to these limits. */
+#define PAUSE_MIN_NS        NS_PER_M
+#define PAUSE_MAX_NS        (NS_PER_M * 60 * 24)
+#define START_DOUBLINGS_MAX 3U
+
+/* A peer may begin a round this much earlier, because it has seen the last move earlier. */
+#define ROUND_SKEW_NS (5 * NS_PER_S)
 
 static uint64_t holder_only_checks(const struct core *core, uint8_t vip)
 {
@@ -54,7 +63,96 @@ static bool has_other_healthy_holder(const struct core *core, uint8_t vip)
     return false;
 }
 
-/* --- who has a try --- */
+static bool fails_open(const struct core *core, uint8_t vip)
+{
+    EACH_BIT (other, group_vips(core, vip))
+        if (!health_fails_open(core, other))
+            return false;
+    return true;
+}
+
+/* Has the holder been healthy for longer than a broken service could be? */
+static bool is_in_good_health(const struct core *core, uint8_t vip, struct mono now)
+{
+    return mono_elapsed(now, core->recoveries[vip].healthy_since) >=
+           reaction_ns(core, vip) + LATE_FAILURE_NS;
+}
+
+/* Returns the bitmask of the live nodes with a failure that a try could end. */
+static uint64_t find_failed_nodes(const struct core *core, uint8_t vip)
+{
+    const uint64_t self = BIT(core->config.self);
+    uint64_t ret = 0;
+    EACH_BIT (check, holder_only_checks(core, vip)) {
+        const struct core_check *config = &core->config.checks[check];
+        if (config->weight != 0)
+            continue;
+        if (core->health[check].state == CHECK_FAILED)
+            ret |= self;
+        EACH_BIT (peer, members_live(core) & ~self)
+            if (core->members[peer].record.failed_check == config->id)
+                ret |= BIT(peer);
+    }
+    return fails_open(core, vip) ? ret : 0;
+}
+
+/* --- rounds --- */
+
+/* The pause is counted from a takeover, so it must outlast that holder's time to start. */
+static uint64_t pause_ns(const struct core *core, uint8_t vip)
+{
+    const uint64_t first_ns = span_max(PAUSE_MIN_NS, 2 * reaction_ns(core, vip));
+    return span_min(first_ns << core->recoveries[vip].round.number, PAUSE_MAX_NS);
+}
+
+static struct mono next_round(const struct core *core, uint8_t vip)
+{
+    const struct recovery *recovery = &core->recoveries[vip];
+    if (recovery->failed_nodes == 0)
+        return MONO_NEVER;
+    return mono_add(recovery->round.paused_since, pause_ns(core, vip));
+}
+
+static void begin_next_round(struct core *core, uint8_t vip)
+{
+    struct recovery *recovery = &core->recoveries[vip];
+    recovery->has_try = true;
+    if (pause_ns(core, vip) < PAUSE_MAX_NS)
+        recovery->round.number++;
+    recovery->round.holders = 0;
+    recovery->round.paused_since = core->now;
+}
+
+/* Only a node's first takeover in a round restarts the pause. Otherwise peers whose pauses are
+ * shorter, or that keep restarting, could put off this node's try forever. */
+static void count_takeover(struct core *core, uint8_t vip, uint8_t holder)
+{
+    struct round *round = &core->recoveries[vip].round;
+    if (mono_reached(mono_add(core->now, ROUND_SKEW_NS), next_round(core, vip)))
+        begin_next_round(core, vip);
+    if ((round->holders & BIT(holder)) == 0)
+        round->paused_since = core->now;
+    round->holders |= BIT(holder);
+}
+
+/* Good health ends the outage. That needs no timer, because the step that ends the holder's health
+ * comes here first. */
+static void follow_rounds(struct core *core, uint8_t vip)
+{
+    struct recovery *recovery = &core->recoveries[vip];
+    if (is_in_good_health(core, vip, core->now)) {
+        recovery->has_try = true;
+        recovery->served_last = recovery->holder == core->config.self;
+        recovery->failed_nodes = 0;
+    }
+    if (recovery->failed_nodes == 0)
+        recovery->round = (struct round){.paused_since = core->now};
+    else if (mono_reached(core->now, next_round(core, vip)))
+        begin_next_round(core, vip);
+    recovery->failed_nodes |= find_failed_nodes(core, vip);
+}
+
+/* --- the holder --- */
 
 /* VIPs that share a check share a service, so one try counts for all of them. */
 static void use_up_try(struct core *core, uint8_t vip)
@@ -64,37 +162,36 @@ static void use_up_try(struct core *core, uint8_t vip)
             core->recoveries[other].has_try = false;
 }
 
-/* Grants a new try once a holder has been healthy for longer than a broken service could be. This
- * needs no timer, because the step that ends the holder's health comes here first. */
-static void renew_try(struct core *core, uint8_t vip)
+static void note_new_holder(struct core *core, uint8_t vip, uint8_t holder)
 {
     struct recovery *recovery = &core->recoveries[vip];
-    if (mono_elapsed(core->now, recovery->healthy_since) >=
-        reaction_ns(core, vip) + LATE_FAILURE_NS) {
-        recovery->has_try = true;
-        recovery->served_last = recovery->holder == core->config.self;
-    }
+    count_takeover(core, vip, holder);
+    const uint64_t doublings = span_min(recovery->round.number, START_DOUBLINGS_MAX);
+    recovery->starts_until = mono_add(core->now, reaction_ns(core, vip) << doublings);
+    recovery->holder = holder;
+    recovery->was_unhealthy = false;
+    recovery->healthy_since = recovery->turn = MONO_NEVER;
+    if (holder == core->config.self && recovery->checks == 0)
+        use_up_try(core, vip);
 }
 
-/* A holder that arrives unhealthy shows no change if its service is broken, so it gets the whole
- * reaction time to start. */
+/* The first round moves on soon after a new holder fails. A holder that arrives unhealthy shows no
+ * change if its service is broken, so it gets its whole time to start, as all do in later rounds.
+ */
 static void follow_holder(struct core *core, uint8_t vip)
 {
     struct recovery *recovery = &core->recoveries[vip];
     const uint8_t holder = election_holder(core, vip);
-    if (holder != NODE_NONE && holder != recovery->holder) {
-        recovery->holder = holder;
-        recovery->healthy_since = recovery->turn = MONO_NEVER;
-        recovery->starts_until = mono_add(core->now, reaction_ns(core, vip));
-        if (holder == core->config.self && recovery->checks == 0)
-            use_up_try(core, vip);
-    }
+    if (holder != NODE_NONE && holder != recovery->holder)
+        note_new_holder(core, vip, holder);
     if (holder != NODE_NONE && is_healthy(core, vip, holder)) {
         recovery->healthy_since = mono_min(recovery->healthy_since, core->now);
-        recovery->starts_until =
-            mono_min(recovery->starts_until, mono_add(core->now, SECOND_START_NS));
+        if (recovery->round.number == 0)
+            recovery->starts_until =
+                mono_min(recovery->starts_until, mono_add(core->now, SECOND_START_NS));
     } else {
         recovery->healthy_since = MONO_NEVER;
+        recovery->was_unhealthy = holder != NODE_NONE;
     }
 }
 
@@ -105,10 +202,7 @@ static bool could_serve(const struct core *core, uint8_t vip)
 {
     const uint8_t self = core->config.self;
     const struct group_fitness group = group_fitness(core, vip);
-    EACH_BIT (other, group_vips(core, vip))
-        if (!health_fails_open(core, other))
-            return false;
-    return group.tier != TIER_DRAINED && group.is_complete &&
+    return fails_open(core, vip) && group.tier != TIER_DRAINED && group.is_complete &&
            (health_failures(core).current & group_checks(core, vip)) == 0 &&
            group_best(core, vip, ~BIT(self)) == self;
 }
@@ -200,7 +294,7 @@ bool recovery_step(struct core *core)
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         if (holder_only_checks(core, vip) == 0)
             continue;
-        renew_try(core, vip);
+        follow_rounds(core, vip);
         follow_holder(core, vip);
         if (core->recoveries[vip].checks != 0)
             follow_try(core, vip);
@@ -215,7 +309,7 @@ struct mono recovery_deadline(const struct core *core)
 {
     struct mono deadline = MONO_NEVER;
     for (uint8_t vip = 0; core->config.holder_only != 0 && vip < core->config.vip_count; vip++)
-        deadline = mono_min(deadline, core->recoveries[vip].turn);
+        deadline = mono_min(deadline, mono_min(core->recoveries[vip].turn, next_round(core, vip)));
     return deadline;
 }
 
@@ -226,6 +320,8 @@ void recovery_reload(struct core *core, const struct core_reload *reload)
         if ((reload->vips & BIT(vip)) != 0 || holder_only_checks(core, vip) == 0)
             reset(recovery);
         recovery->holder = node_after_reload(reload, recovery->holder);
+        recovery->failed_nodes &= ~reload->nodes;
+        recovery->round.holders &= ~reload->nodes;
     }
 }
 
@@ -236,4 +332,14 @@ enum vip_ready recovery_readiness(const struct core *core, uint8_t vip)
     if (!health_fails_open(core, vip))
         return VIP_READY_NO;
     return has_other_healthy_holder(core, vip) ? VIP_READY_VACANT : VIP_READY_YES;
+}
+
+/* A holder cannot begin a try, so one that turns healthy has really passed its checks. */
+bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, uint8_t holder, struct mono now)
+{
+    const struct recovery *recovery = &core->recoveries[vip];
+    if (recovery->round.number == 0 || (recovery->failed_nodes & BIT(holder)) == 0)
+        return false;
+    return holder != recovery->holder ||
+           !(recovery->was_unhealthy || is_in_good_health(core, vip, now));
 }

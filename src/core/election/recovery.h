@@ -11,3 +11,6 @@ void recovery_reload(struct core *core, const struct core_reload *reload);
 /* Returns how ready this node may be for the VIP during a try. A check can cover several VIPs, and
  * the try for one of them must not put the others at risk [SPEC R166]. */
 enum vip_ready recovery_readiness(const struct core *core, uint8_t vip);
+
+/* Could this healthy holder be only trying, in a later round? Its record does not show that. */
+bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, uint8_t holder, struct mono now);

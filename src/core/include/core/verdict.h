@@ -37,6 +37,7 @@ enum verdict {
     X(ADDRESS_CONFLICT, "address_conflict")                                  \
     X(MOVE_FAILED, "move_failed")                                            \
     X(SERVICE_FAILED, "service_failed")                                      \
+    X(UNCONFIRMED, "unconfirmed")                                            \
     X(INTERFACE, "interface")                                                \
     X(UNREACHABLE, "unreachable")                                            \
     /* Why this node cannot tell. */                                         \
@@ -65,6 +66,7 @@ struct verdict_facts {
     bool link_failed;      /* the VIP's interface on this node is unusable */
     bool is_migrating;     /* `vipgossip migrate` is under way, so keepalived may serve the VIP */
     bool needs_no_standby; /* the configuration requires no standby, as with min_nodes = 1 */
+    bool was_served;       /* by the previous verdict */
 };
 
 /* The state of a VIP at one instant. */

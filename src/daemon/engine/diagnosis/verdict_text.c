@@ -180,6 +180,8 @@ static const struct {
     [CAUSE_ADDRESS_CONFLICT] = {.say = say_conflict},
     [CAUSE_MOVE_FAILED] = {.of_one = "holds it, but the hook has not moved its addresses there"},
     [CAUSE_SERVICE_FAILED] = {.of_one = "holds it, but its service has failed there"},
+    [CAUSE_UNCONFIRMED] = {.of_one =
+                               "is trying its service again, and no recovery is confirmed yet"},
     [CAUSE_INTERFACE] = {.say = say_not_ready},
     [CAUSE_UNREACHABLE] = {.say = say_unreachable},
     [CAUSE_STARTING] = {.of_self = "is starting"},

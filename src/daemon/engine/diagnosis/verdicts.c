@@ -35,6 +35,7 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
                           service->vip == engine->core_config.vips[vip].id,
         .link_failed = has_failed_link(engine, vip),
         .needs_no_standby = !wants_standby(&engine->conf, &engine->conf.vips[vip]),
+        .was_served = verdict_serves(engine->diagnosis.verdicts[vip].value),
     };
 
     if (engine->conf.vips[vip].pool != 0)

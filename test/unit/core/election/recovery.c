@@ -11,6 +11,7 @@
 #include "recovery_site.h"
 
 #define FAILOVER_S 4
+#define DAY_S      (24 * 60 * 60)
 
 /* In order of priority. */
 enum {
@@ -289,6 +290,130 @@ static void test_a_try_takes_no_other_vip_that_lacks_fail_open(void **state)
     assert_int_equal(cluster_holders(site->cluster, 0), 0);
 }
 
+/* --- later rounds --- */
+
+static void start_broken(struct site *site)
+{
+    site_start(site);
+    for (uint8_t node = 0; node < site->config.node_count; node++) {
+        site->nodes[node].service = HANGS;
+    }
+}
+
+/* Returns the seconds until the VIP has moved that many times in all. */
+static unsigned run_until_move(struct site *site, unsigned count)
+{
+    unsigned seconds = 0;
+
+    for (; site->moves[0] < count; seconds++) {
+        assert_in_range(seconds, 0, DAY_S);
+        site_run(site, 1);
+    }
+    return seconds;
+}
+
+static void expect_verdict(const struct site *site, enum verdict verdict)
+{
+    for (uint8_t node = 0; node < site->config.node_count; node++) {
+        assert_int_equal(cluster_verdict(site->cluster, node, 0).value, verdict);
+    }
+}
+
+static void expect_down_for(struct site *site, unsigned seconds)
+{
+    for (unsigned second = 0; second < seconds; second++) {
+        site_run(site, 1);
+        expect_verdict(site, VERDICT_DOWN);
+    }
+}
+
+static void test_a_day_of_failures_moves_the_vip_22_times_and_later_days_twice(void **state)
+{
+    struct site *site = *state;
+
+    site->config.interval_ns = NS_PER_S;
+    start_broken(site);
+    site_run(site, DAY_S);
+    assert_int_equal(site->moves[0], 22);
+    site_run(site, 3 * DAY_S);
+    assert_int_equal(site->moves[0], 28);
+    assert_int_equal(site_holder(site), A);
+}
+
+static void test_good_health_resets_the_pause_and_the_time_to_start(void **state)
+{
+    struct site *site = *state;
+
+    start_broken(site);
+    run_until_move(site, 6);
+    site->nodes[A].service = WORKS;
+    site_run(site, GOOD_MINUTE_S);
+    site->nodes[A].service = HANGS;
+    assert_in_range(run_until_move(site, 8), START_PERIOD_S, FAILOVER_S + TRY_S);
+    assert_in_range(run_until_move(site, 9), FIRST_PAUSE_S, FIRST_PAUSE_S + 1);
+}
+
+static void test_an_outage_of_another_kind_uses_up_no_round(void **state)
+{
+    struct site *site = *state;
+
+    site_start(site);
+    site->nodes[A].fails_ordinary_check = site->nodes[B].fails_ordinary_check = true;
+    site_run(site, 10 * FIRST_PAUSE_S);
+    site->nodes[A] = site->nodes[B] = (struct site_node){.service = HANGS};
+    site->moves[0] = 0;
+    assert_in_range(run_until_move(site, 3), FIRST_PAUSE_S, 3 * TRY_S + FIRST_PAUSE_S);
+}
+
+static void test_broken_peers_that_keep_taking_the_vip_do_not_put_off_the_next_round(void **state)
+{
+    struct site *site = *state;
+
+    site->config.node_count = 3;
+    site->config.preempt = false;
+    start_broken(site);
+    run_until_move(site, 3);
+    site->nodes[C].service = WORKS;
+    for (unsigned restart = 0; restart < 4 && !site_is_served(site); restart++) {
+        const uint8_t standby = site_holder(site) == A ? B : A;
+
+        site_run(site, GOOD_MINUTE_S);
+        cluster_kill(site->cluster, standby);
+        cluster_start(site->cluster, standby);
+        site_run(site, 2);
+    }
+    expect_server(site, C);
+}
+
+static void test_the_verdict_stays_down_through_later_rounds_until_good_health(void **state)
+{
+    struct site *site = *state;
+
+    start_broken(site);
+    run_until_move(site, 2);
+    site_run(site, TRY_S);
+    site->nodes[A].service = CRASHES;
+    expect_down_for(site, 3 * FIRST_PAUSE_S);
+    site->nodes[B].service = WORKS;
+    run_until_move(site, 5);
+    expect_server(site, B);
+    expect_down_for(site, REACTION_S);
+    site_run(site, 6);
+    expect_verdict(site, VERDICT_UNPROTECTED);
+}
+
+static void test_a_holder_that_recovers_in_place_ends_the_outage_at_once(void **state)
+{
+    struct site *site = *state;
+
+    start_broken(site);
+    run_until_move(site, 4);
+    expect_down_for(site, TRY_S);
+    site->nodes[A].service = WORKS;
+    site_run(site, 2);
+    expect_verdict(site, VERDICT_UNPROTECTED);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -310,6 +435,12 @@ int main(void)
         TEST(test_a_broken_successor_of_a_dead_holder_is_replaced),
         TEST(test_a_try_leaves_another_vip_of_the_check_with_its_working_holder),
         TEST(test_a_try_takes_no_other_vip_that_lacks_fail_open),
+        TEST(test_a_day_of_failures_moves_the_vip_22_times_and_later_days_twice),
+        TEST(test_good_health_resets_the_pause_and_the_time_to_start),
+        TEST(test_an_outage_of_another_kind_uses_up_no_round),
+        TEST(test_broken_peers_that_keep_taking_the_vip_do_not_put_off_the_next_round),
+        TEST(test_the_verdict_stays_down_through_later_rounds_until_good_health),
+        TEST(test_a_holder_that_recovers_in_place_ends_the_outage_at_once),
     };
     return cmocka_run_group_tests_name("core_recovery", tests, NULL, NULL);
 }

@@ -39,6 +39,7 @@ static void watch(void *arg, const struct cluster_news *news)
     site->moves[news->vip]++;
     if (news->vip == site->vip || site->layout == SHARED_CHECK) {
         site->nodes[news->node].is_starting = true;
+        site->nodes[news->node].has_exited = false;
         site->nodes[news->node].started_ns = cluster_now(site->cluster);
     }
 }
@@ -52,7 +53,11 @@ static bool replies(const struct site *site, uint8_t node)
 {
     const enum service service = site->nodes[node].service;
 
-    return service == WORKS || (service == STARTS_SLOWLY && age_ns(site, node) >= SLOW_START_NS) ||
+    if (site->nodes[node].has_exited) {
+        return false;
+    }
+    return (service == WORKS && age_ns(site, node) >= site->nodes[node].start_s * NS_PER_S) ||
+           (service == STARTS_SLOWLY && age_ns(site, node) >= SLOW_START_NS) ||
            (service == CRASHES && age_ns(site, node) < CRASH_NS);
 }
 
@@ -87,7 +92,9 @@ void site_run(struct site *site, unsigned seconds)
 
     for (unsigned second = 0; second < seconds; second++) {
         for (uint8_t node = 0; node < count; node++) {
-            run_checks(site, node);
+            if (cluster_is_alive(site->cluster, node)) {
+                run_checks(site, node);
+            }
             cluster_run(site->cluster, NS_PER_S / count);
         }
     }
@@ -97,7 +104,9 @@ void site_start(struct site *site)
 {
     site->vip = site->layout == ONE_VIP ? 0 : 1;
     site->config.vip_count = (uint8_t)(site->vip + 1);
-    site->config.interval_ns = 200 * NS_PER_MS;
+    if (site->config.interval_ns == 0) {
+        site->config.interval_ns = 200 * NS_PER_MS;
+    }
     site->config.hosts_remember = true;
     site->config.configure = configure;
     site->config.watch = watch;

@@ -9,6 +9,8 @@
 #define START_PERIOD_S 30
 #define TRY_S          (START_PERIOD_S + 6) /* the longest time that one broken node may cost */
 #define GOOD_MINUTE_S  60
+#define REACTION_S     (START_PERIOD_S + 4)
+#define FIRST_PAUSE_S  (2 * REACTION_S)
 
 enum service {
     WORKS,
@@ -35,6 +37,8 @@ enum site_check {
 
 struct site_node {
     enum service service;
+    unsigned start_s; /* how long a service that WORKS needs to start */
+    bool has_exited;  /* the service is gone until the node's next takeover */
     bool fails_ordinary_check;
     bool is_starting;
     uint64_t started_ns;

@@ -46,6 +46,10 @@ bool failures_affect_holder(const struct engine *engine, uint8_t check);
 bool failures_include_check(const struct engine *engine, uint8_t index);
 /* Returns true if this node is drained for the check's VIPs, as services then often restart. */
 bool failures_are_expected(const struct engine *engine, uint8_t check);
+/* Return true during the later rounds of tries for a VIP that is down. Their moves, and the results
+ * of the VIP's holder_only checks, belong to that one outage. */
+bool failures_vip_is_retried(const struct engine *engine, uint8_t vip);
+bool failures_check_is_retried(const struct engine *engine, uint8_t index);
 /* Forgets the VIPs, nodes and checks that a reload has changed. */
 void failures_forget(struct recent_failures *failures, const struct conf_change *reload);
 

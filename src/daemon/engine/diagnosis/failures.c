@@ -34,6 +34,22 @@ bool failures_include_check(const struct engine *engine, uint8_t index)
     return !check->role && (check->weight <= 0 || failures_affect_holder(engine, index));
 }
 
+bool failures_vip_is_retried(const struct engine *engine, uint8_t vip)
+{
+    return engine->diagnosis.verdicts[vip].value == VERDICT_DOWN &&
+           core_view_tries(engine->core, vip) == TRIES_LATER_ROUND;
+}
+
+bool failures_check_is_retried(const struct engine *engine, uint8_t index)
+{
+    const struct conf_check *check = &engine->conf.checks[index];
+
+    EACH_BIT (vip, check->holder_only ? conf_check_vips(&engine->conf, check) : 0)
+        if (failures_vip_is_retried(engine, vip))
+            return true;
+    return false;
+}
+
 /* Returns true if the node has been heard, and has neither been drained nor shut down cleanly. */
 static bool is_in_service(const struct engine *engine, uint8_t node)
 {
@@ -130,7 +146,7 @@ static void observe_check(struct engine *engine, uint8_t check)
     struct flapping *flapping = &engine->diagnosis.failures.checks[check];
     const bool is_failing = failures_include_check(engine, check);
 
-    if (failures_are_expected(engine, check))
+    if (failures_are_expected(engine, check) || failures_check_is_retried(engine, check))
         flapping_excuse(flapping, is_failing);
     else
         flapping_observe(flapping, is_failing, engine->now);

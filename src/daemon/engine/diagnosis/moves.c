@@ -52,6 +52,8 @@ static void count_failover(struct engine *engine, const struct change *change, e
     struct vip_failures *vip = &engine->diagnosis.failures.vips[change->vip];
 
     vip->before_failover = vip->flapping;
+    if (failures_vip_is_retried(engine, change->vip))
+        return;
     if (engine->conf.vips[change->vip].pool == 0 ||
         (change->to != NODE_NONE && reason != REASON_NO_CONTAINER))
         flapping_add(&vip->flapping, (struct failures){.holders = UINT64_C(1) << change->from},

@@ -47,13 +47,32 @@ static struct ipc_incidents describe_incidents(const struct engine *engine,
                                   .is_flapping = flapping_lasts(flapping, engine->now)};
 }
 
+static uint16_t cause_id(enum verdict_cause cause, uint8_t check)
+{
+    return (uint16_t)(cause * (UINT8_MAX + 1U) + check);
+}
+
+/* Each try takes the verdict through several causes. For people they are one: the service fails. */
+static uint16_t identify_cause(const struct engine *engine, uint8_t vip)
+{
+    const enum verdict_cause cause = engine->diagnosis.verdicts[vip].cause;
+    const uint8_t check = engine->diagnosis.verdict_checks[vip];
+    const bool is_ordinary = check != VERDICT_NO_CHECK && !engine->conf.checks[check].holder_only;
+    const bool is_part_of_try = cause == CAUSE_NO_HOLDER || cause == CAUSE_UNCONFIRMED ||
+                                (cause == CAUSE_UNHEALTHY && !is_ordinary);
+
+    if (is_part_of_try && core_view_tries(engine->core, vip) != TRIES_NONE)
+        return cause_id(CAUSE_SERVICE_FAILED, VERDICT_NO_CHECK);
+    return cause_id(cause, check);
+}
+
 /* Sets the verdict's reason. If that refers to a check, adds this node's result of the check. */
 static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc_subject *subject)
 {
     const uint8_t check = engine->diagnosis.verdict_checks[vip];
     char reason[TEXT_MAX];
 
-    subject->cause = (uint16_t)(engine->diagnosis.verdicts[vip].cause * (UINT8_MAX + 1U) + check);
+    subject->cause = identify_cause(engine, vip);
     set_reason(subject, engine->diagnosis.verdict_reasons[vip]);
     if (check == VERDICT_NO_CHECK)
         return;
@@ -165,7 +184,7 @@ static void describe_check(const struct engine *engine, uint8_t index,
     struct ipc_subject *subject = add_subject(message, SUBJECT_CHECK, check->name,
                                               fails ? CONDITION_IMPAIRED : CONDITION_FINE);
 
-    if (view.state == CHECK_UNKNOWN || view.is_retried)
+    if (view.state == CHECK_UNKNOWN || view.is_retried || failures_check_is_retried(engine, index))
         subject->condition = CONDITION_UNKNOWN;
     subject->incidents = describe_incidents(engine, &engine->diagnosis.failures.checks[index]);
     subject->is_muted = fails && (is_in_verdict || failures_are_expected(engine, index));

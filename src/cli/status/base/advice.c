@@ -149,8 +149,8 @@ struct advice_text advice_clear_failure(const struct snapshot *facts,
         "runs only on the holder, so it cannot detect the repair%s",
         node, is_drained ? ", once the node's drain may end too," : "",
         advice_run(facts, RUN_TOOL("undrain"), node).text,
-        may_retry ? ". Only with fail_open does a standby try again by itself: once per "
-                    "outage, when no node is healthy"
+        may_retry ? ". With fail_open, which is the default, a standby also tries again by itself "
+                    "while no node is healthy"
                   : "");
 }
 

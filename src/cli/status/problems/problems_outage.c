@@ -40,10 +40,10 @@ static struct advice_text advise_repair(const struct view *view, const struct sn
     if (check != NULL && check->holder_only && vip->holder == NULL)
         return advice_clear_failure(view->facts, check, ADVICE_EACH);
     if (check != NULL && check->holder_only)
-        return advice_format(
-            "repair the checked service on %s, and start it there. If it is repaired on another "
-            "node, leave it stopped, and %s",
-            node, advice_run(view->facts, RUN_TOOL("undrain"), "that node").text);
+        return advice_format("repair the checked service on %s, and start it there. If it is "
+                             "repaired on another node, leave it stopped: the nodes try it in "
+                             "turn, at growing intervals. To skip the wait, %s",
+                             node, advice_run(view->facts, RUN_TOOL("undrain"), "that node").text);
     if (check != NULL && check->ok == TRUTH_NO && check->decides != TRUTH_NO &&
         check->detail != NULL)
         return advice_format("repair the checked service (result on %s: %s)", view->self,
@@ -98,7 +98,13 @@ void problems_advise_outage(const struct view *view, const struct snapshot_vip *
 
 void problems_find_unexplained(const struct view *view, const struct snapshot_vip *vip)
 {
-    if (problems_add_outage(view, CRITICAL("vip_down"))) {
+    if (problems_has_cause(vip, "unconfirmed") &&
+        problems_add_outage(view, CRITICAL("holder_unconfirmed"))) {
+        problems_remedy(view,
+                        "wait: clients may be served already, and the outage ends once %s has "
+                        "stayed healthy for a little longer than start_period",
+                        snapshot_text_or(vip->holder, "the holder"));
+    } else if (problems_add_outage(view, CRITICAL("vip_down"))) {
         problems_remedy(view, "fix the other problems");
         problems_refer(view, ", or ", snapshot_text_or(vip->holder, view->self), "");
     } else if (problems_cannot_tell(vip) && view->problems->status == STATUS_OK) {

@@ -7,7 +7,8 @@
   when: not ansible_check_mode
   vars:
     __vipgossip_of_services:
-      [check_failed, node_unhealthy, holder_unhealthy, service_failed, no_healthy_container]
+      [check_failed, node_unhealthy, holder_unhealthy, holder_unconfirmed, service_failed,
+       no_healthy_container]
     __vipgossip_found: "{{ __vipgossip_problems.stdout | default('{}', true) | from_json }}"
     __vipgossip_codes: "{{ __vipgossip_found.problem_codes | default([]) }}"
     __vipgossip_critical: "{{ __vipgossip_codes

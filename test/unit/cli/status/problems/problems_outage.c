@@ -180,13 +180,20 @@ static void test_a_service_that_is_repaired_on_a_standby_stays_stopped(void **st
         .codes = "holder_unhealthy! check_failed!~ ", .first = "another node, leave it stopped");
 }
 
+static void test_a_repeated_try_is_an_outage_that_needs_no_action(void **state)
+{
+    (void)state;
+    ROW(.vip = "'holder':'a','holders':['a'],'verdict':'down','verdict_cause':'unconfirmed'",
+        .codes = "holder_unconfirmed! ", .first = "wait: clients may be served already");
+}
+
 static void test_no_retry_is_promised_with_a_weight_or_a_drain(void **state)
 {
     const char *vip = "'holder':'b','holders':['b'],'verdict':'served'";
     (void)state;
 
     ROW(.vip = vip, .check = IDLE FAILED, .codes = "check_failed ",
-        .first = "Only with fail_open does a standby try again");
+        .first = "a standby also tries again by itself");
     ROW(.vip = vip, .check = IDLE FAILED ",'weight':-5", .codes = "check_failed ",
         .first = "the repair\n");
     ROW(.vip = vip, .a = DRAINED, .check = IDLE FAILED, .codes = "check_failed ",
@@ -218,6 +225,7 @@ int main(void)
         cmocka_unit_test(test_two_voters_are_told_to_add_a_witness),
         cmocka_unit_test(test_a_check_counts_only_where_it_shows_a_fault),
         cmocka_unit_test(test_a_service_that_is_repaired_on_a_standby_stays_stopped),
+        cmocka_unit_test(test_a_repeated_try_is_an_outage_that_needs_no_action),
         cmocka_unit_test(test_no_retry_is_promised_with_a_weight_or_a_drain),
         cmocka_unit_test(test_a_failed_start_leads_to_the_log_of_the_units),
     };

@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: MIT
 """A check with `holder_only`. Its service is a file: the check passes on a node while the node has
 the file `up`, and counts its runs in `runs`. test_service_under_systemd.py has a real one."""
+import contextlib
+
 import pytest
 
-from lab import config, earlier, timing
+from lab import answering, config, earlier, timing
 from lab.cluster import VIP
 from lab.hooks import Systemd
 
@@ -11,6 +13,7 @@ OTHER_VIP = "10.77.0.101"
 SEVERAL_RUNS = 1  # seconds; more than `fall` runs of the check
 QUICK = {"start_period": "500ms", "timeout": "500ms"}
 NEW_TRY = 8  # seconds; with QUICK, a holder that is healthy for this long renews every node's try
+PAUSE = 60  # seconds between the first round of tries and the second
 
 
 class Pair:
@@ -135,7 +138,7 @@ def test_a_failure_ends_when_the_node_holds_the_vip_again_and_serves(make_cluste
 
 @pytest.mark.parametrize("weight", [{}, {"weight": -80}], ids=["unhealthy", "weight"])
 @timing.sensitive()
-def test_a_service_that_is_broken_everywhere_stops_moving_the_vip(make_cluster, weight):
+def test_a_service_that_is_broken_everywhere_does_not_bounce_the_vip(make_cluster, weight):
     pair = Pair(make_cluster, {"start_period": "500ms", **weight})
     cluster = pair.start()
     pair.stop_serving("n1")
@@ -301,3 +304,69 @@ def test_the_webhook_posts_no_recovery_until_a_retried_check_passes(make_cluster
     assert not has_posted("works again")
     pair.serve("n1")
     cluster.wait_until(lambda: has_posted("works again"), "the recovery is posted")
+
+
+@timing.sensitive()
+def test_grace_does_not_end_the_start_period(make_cluster):
+    """The last good response came from the service's old run, before the VIP was away."""
+    pair = Pair(make_cluster)
+    cluster = pair.cluster
+    pair.configure("n1", check={"app": {"exec": None, "http": "http://127.0.0.1:9100/",
+                                        "grace": "10m"}})
+    with contextlib.closing(answering.Answering(9100, {"/": (200, {}, b"")},
+                                                ns=cluster["n1"].host.ns)):
+        pair.start()
+        assert cluster["n1"].tool("drain").returncode == 0
+        cluster.settle("n2")
+    assert cluster["n1"].tool("undrain").returncode == 0
+    cluster.settle("n1")
+    pair.stays_on("n1")
+    assert pair.state("n1") == (True, True, True)
+
+
+@timing.sensitive()
+def test_a_later_round_finds_a_repair_and_posts_only_that(make_cluster, api):
+    """In the second round, n1 tries in vain, and n2 succeeds."""
+    pair = Pair(make_cluster, {**QUICK, "start_period": "3s"}, webhook="http://127.0.0.1:9100/")
+    receivers = [api(pair.cluster, name, {"/": (204, {}, b"")}) for name in ("n1", "n2")]
+    cluster = pair.start()
+
+    def posts():
+        return [str(body) for receiver in receivers for body in receiver.bodies]
+
+    def is_critical():
+        return all(node.status()["status"] == "critical" for node in cluster.nodes.values())
+
+    pair.stop_serving("n1")
+    cluster.wait_holder("n2")
+    cluster.wait_until(lambda: any("is down" in post for post in posts()), "the outage is posted")
+    before = posts()
+    cluster.wait_holder("n1", seconds=PAUSE + 10)
+    pair.serve("n2")
+    cluster.quiet(5 / cluster.stretch, is_critical)
+    cluster.wait_holder("n2")
+    cluster.quiet(5 / cluster.stretch, is_critical)
+    assert posts() == before
+    cluster.wait_until(lambda: posts() != before, "the recovery is posted")
+    pair.wait_level("warning")
+    pair.stays_on("n2")
+    assert ["served again, by n2" in post for post in posts() if post not in before] == [True]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("release", [earlier.V1_6, earlier.V1_6_1], ids=["1.6.0", "1.6.1"])
+@timing.sensitive()
+def test_a_peer_without_rounds_yields_to_a_try_but_needs_an_undrain(make_cluster, release):
+    if reason := earlier.missing(release):
+        pytest.skip(reason)
+    pair = Pair(make_cluster, QUICK)
+    pair.cluster["n2"].programs = earlier.programs(release)
+    cluster = pair.start()
+    pair.stop_serving("n1")
+    cluster.settle("n2")
+    cluster.wait_holder("n1", seconds=PAUSE + 10)
+    pair.serve("n2")
+    cluster.quiet(2 * NEW_TRY, lambda: cluster.holders() == {"n1"})
+    assert cluster["n2"].tool("undrain").returncode == 0
+    cluster.settle("n2")
+    pair.wait_passing("n2")

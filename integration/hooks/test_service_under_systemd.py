@@ -3,6 +3,7 @@
 describes it. Run by `scripts/test --long systemd`."""
 import re
 import subprocess
+import time
 
 import pytest
 
@@ -162,7 +163,7 @@ def test_a_slow_start_and_planned_moves_are_no_failure(make_site):
     assert not any("failed" in machine.journal() for machine in site.hosts.values())
 
 
-def test_a_service_that_is_broken_on_both_nodes_moves_the_vip_once(make_site):
+def test_a_service_that_is_broken_on_both_nodes_recovers_on_the_holder(make_site):
     site = make_site(RECIPE.replace("holder_only", 'start_period = "3s" holder_only'))
     for name in "n2", "n1":
         site.sh(name, "echo nonsense >/etc/nginx/conf.d/broken.conf; systemctl stop nginx")
@@ -172,6 +173,21 @@ def test_a_service_that_is_broken_on_both_nodes_moves_the_vip_once(make_site):
     site.sh("n2", "rm /etc/nginx/conf.d/broken.conf")
     site.wait_served("n2")  # a failed start is retried
     site.wait_level("warning")
+
+
+def test_a_standby_that_is_repaired_after_its_try_serves_without_a_command(make_site):
+    site = make_site()
+    site.stays_ok(40)  # good health gives n1 a try
+    for name in "n2", "n1":
+        site.sh(name, "echo nonsense >/etc/nginx/conf.d/broken.conf; systemctl stop nginx")
+    site.cluster.wait_holder("n2")
+    site.cluster.wait_holder("n1", seconds=40)
+    site.wait_level("critical")
+    site.sh("n2", "rm /etc/nginx/conf.d/broken.conf")
+    repaired = time.monotonic()
+    site.wait_served("n2", seconds=120)
+    print(f"served {time.monotonic() - repaired:.0f} s after the repair")
+    site.wait_level("warning", seconds=60)
 
 
 def test_without_such_a_check_a_stop_is_reported_and_nothing_else_happens(make_site):

@@ -125,7 +125,7 @@ def test_the_rpm_declares_its_needs_and_installs_where_signatures_are_enforced(t
 
     for name in ("glibc", "openssl"):
         assert re.search(rf"^bundled\({name}\) = [\d.]+$", rpm("-qp", "--provides").stdout, re.M)
-    assert "Linux 5.3" in rpm("-qip").stdout
+    assert "Linux 5.4" in rpm("-qip").stdout
     assert "no signature" in rpm("-U", "--test", "--nodeps").stderr
     [options] = re.findall(r"`rpm (-U .*) \S+\.rpm`", (paths.ROOT / "docs/INSTALL.md").read_text())
     done = rpm(*options.split(), "--test", "--nodeps")

@@ -9,7 +9,7 @@ import pytest
 from lab import paths
 
 
-@pytest.mark.parametrize("error, text", [(errno.ENOSYS, "needs Linux 5.3 or later"),
+@pytest.mark.parametrize("error, text", [(errno.ENOSYS, "needs Linux 5.4 or later"),
                                          (errno.EPERM, "a seccomp filter denies pidfd_open")])
 def test_the_daemon_and_the_doctor_name_the_cause(make_cluster, error, text):
     cluster = make_cluster(1)

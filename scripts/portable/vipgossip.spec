@@ -16,7 +16,7 @@ vipgossip keeps a virtual IP address on a live node of a small cluster. It
 replaces keepalived. This package bundles its own libraries, so it does not
 depend on those of the distribution.
 
-It needs Linux 5.3 or later, for pidfd_open. RHEL 8 has Linux 4.18.
+It needs Linux 5.4 or later, for pidfds. RHEL 8 has Linux 4.18.
 
 %files -f %{vg_files}
 %defattr(-,root,root,-)

@@ -66,7 +66,7 @@ const char *launch_obstacle(void)
         return NULL;
     }
     if (errno == ENOSYS)
-        return "the kernel is too old: vipgossip needs Linux 5.3 or later, for pidfd_open";
+        return "the kernel is too old: vipgossip needs Linux 5.4 or later, for pidfds";
     if (errno == EPERM)
         return "a seccomp filter denies pidfd_open, which vipgossip needs; in a container, "
                "upgrade the container engine";

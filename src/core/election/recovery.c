@@ -25,7 +25,8 @@
 /* The turns of this many ranks are spread over one heartbeat interval. */
 #define RANKS_MAX 4U
 
-/* The time for another node's takeover to show, before the node that served last begins its try. */
+/* The node that served last tries last. This margin lets it see another standby's takeover before
+ * its own turn comes. */
 #define LAST_TURN_NS (500 * NS_PER_MS)
 
 /* The pause and a new holder's time to start double with each round, up to these limits. */

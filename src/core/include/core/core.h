@@ -58,7 +58,8 @@ struct core_check {
     bool is_general; /* applies to the node and to all VIPs */
     uint32_t vips;   /* otherwise, the bitmask of VIPs that it applies to */
     uint32_t id;     /* name_id() of the check, used to report a failure to peers */
-    /* The longest time until the check's state follows its service, including a start period. */
+    /* The longest time that the check needs to notice that its service has failed or recovered. For
+     * a holder_only check, this includes the start period. */
     uint64_t reaction_ns;
 };
 

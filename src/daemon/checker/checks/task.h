@@ -46,8 +46,10 @@ struct task {
     bool reports_swarm;
     struct holding holding; /* holder_only: of the check's VIPs */
     uint64_t takeover_ns;   /* holder_only: when the start period began; 0 if it was ended */
-    bool may_test_old_run;  /* holder_only: the run began while the service was changing */
-    struct task *next;      /* in the list of ended tasks */
+    /* holder_only: systemctl or a script was at work when this run of the check began, so a success
+     * may come from a service that is still stopping. */
+    bool may_test_old_run;
+    struct task *next; /* in the list of ended tasks */
 };
 
 /* Returns a task whose first run is due at once, or NULL if out of memory. */

@@ -13,7 +13,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#define RETRY_MS 15000 /* failed standbys wait for the first retry [SPEC R166] */
+/* A failed start or stop is repeated after this time. Keep it below SECOND_START_NS in the core, or
+ * another node's try would take the VIP before the first repeat [SPEC R166]. */
+#define RETRY_MS 15000
 
 /* A failed stop is retried quickly at first, because the next holder may be waiting for the unit to
  * stop. */

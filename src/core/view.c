@@ -194,12 +194,9 @@ void core_view_check(const struct core *core, uint8_t check, struct mono now,
                                .decides = health_decides(core, check)};
 }
 
-enum tries core_view_tries(const struct core *core, uint8_t vip)
+bool core_is_in_later_round(const struct core *core, uint8_t vip)
 {
-    const struct recovery *recovery = &core->recoveries[vip];
-    if (recovery->failed_nodes == 0)
-        return TRIES_NONE;
-    return recovery->round.number == 0 ? TRIES_FIRST_ROUND : TRIES_LATER_ROUND;
+    return core->recoveries[vip].round.number > 0;
 }
 
 const struct core_counters *core_counters(const struct core *core)

@@ -117,7 +117,8 @@ static struct plan plan_cause(const struct topic *topic, const struct ipc_situat
 {
     const uint64_t delay_ns = CAUSE_NS << span_min(topic->causes, CAUSE_DOUBLINGS_MAX);
 
-    if (topic->reported_cause == 0 || topic->reported_cause == topic->subject.cause)
+    if (topic->reported_cause == 0 || topic->reported_cause == topic->subject.cause ||
+        topic->subject.is_cause_routine != 0)
         return nothing;
     return (struct plan){STORY_CAUSE, topic->cause_ns + delay_ns, reporter_of(topic, now)};
 }

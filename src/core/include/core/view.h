@@ -102,13 +102,6 @@ struct check_view {
     struct mono runs_since; /* MONO_NEVER unless it runs */
 };
 
-/* How far the tries for a VIP have come since a holder was last in good health [SPEC R166]. */
-enum tries {
-    TRIES_NONE, /* no node has had a failure that a try could end */
-    TRIES_FIRST_ROUND,
-    TRIES_LATER_ROUND,
-};
-
 struct core_counters {
     uint64_t takeovers; /* times that this node became the holder of a VIP */
     uint64_t handovers; /* takeovers in which a live holder handed the VIP over */
@@ -142,7 +135,8 @@ uint8_t core_view_swarm_reporter(const struct core *core);
 void core_view_node(const struct core *core, uint8_t node, struct mono now, struct node_view *ret);
 void core_view_check(const struct core *core, uint8_t check, struct mono now,
                      struct check_view *ret);
-enum tries core_view_tries(const struct core *core, uint8_t vip);
+/* Has the VIP's outage outlasted the first round of tries and its pause? [SPEC R166] */
+bool core_is_in_later_round(const struct core *core, uint8_t vip);
 const struct core_counters *core_counters(const struct core *core);
 /* Have two managers reported different swarms for a minute? Returns them in `ret` [SPEC R59]. */
 bool core_swarm_is_split(const struct core *core, struct mono now, uint8_t ret[static 2]);

@@ -37,7 +37,7 @@ bool failures_include_check(const struct engine *engine, uint8_t index)
 bool failures_vip_is_retried(const struct engine *engine, uint8_t vip)
 {
     return engine->diagnosis.verdicts[vip].value == VERDICT_DOWN &&
-           core_view_tries(engine->core, vip) == TRIES_LATER_ROUND;
+           core_is_in_later_round(engine->core, vip);
 }
 
 bool failures_check_is_retried(const struct engine *engine, uint8_t index)

@@ -47,23 +47,17 @@ static struct ipc_incidents describe_incidents(const struct engine *engine,
                                   .is_flapping = flapping_lasts(flapping, engine->now)};
 }
 
-static uint16_t cause_id(enum verdict_cause cause, uint8_t check)
-{
-    return (uint16_t)(cause * (UINT8_MAX + 1U) + check);
-}
-
-/* Each try takes the verdict through several causes. For people they are one: the service fails. */
-static uint16_t identify_cause(const struct engine *engine, uint8_t vip)
+/* Each repeated try takes the verdict through the same few causes, none of which is news. */
+static bool is_cause_routine(const struct engine *engine, uint8_t vip)
 {
     const enum verdict_cause cause = engine->diagnosis.verdicts[vip].cause;
     const uint8_t check = engine->diagnosis.verdict_checks[vip];
-    const bool is_ordinary = check != VERDICT_NO_CHECK && !engine->conf.checks[check].holder_only;
-    const bool is_part_of_try = cause == CAUSE_NO_HOLDER || cause == CAUSE_UNCONFIRMED ||
-                                (cause == CAUSE_UNHEALTHY && !is_ordinary);
 
-    if (is_part_of_try && core_view_tries(engine->core, vip) != TRIES_NONE)
-        return cause_id(CAUSE_SERVICE_FAILED, VERDICT_NO_CHECK);
-    return cause_id(cause, check);
+    if (!failures_vip_is_retried(engine, vip))
+        return false;
+    if (cause == CAUSE_UNHEALTHY)
+        return check == VERDICT_NO_CHECK || engine->conf.checks[check].holder_only;
+    return cause == CAUSE_NO_HOLDER || cause == CAUSE_UNCONFIRMED || cause == CAUSE_SERVICE_FAILED;
 }
 
 /* Sets the verdict's reason. If that refers to a check, adds this node's result of the check. */
@@ -72,7 +66,8 @@ static void explain_verdict(const struct engine *engine, uint8_t vip, struct ipc
     const uint8_t check = engine->diagnosis.verdict_checks[vip];
     char reason[TEXT_MAX];
 
-    subject->cause = identify_cause(engine, vip);
+    subject->cause = (uint16_t)(engine->diagnosis.verdicts[vip].cause * (UINT8_MAX + 1U) + check);
+    subject->is_cause_routine = is_cause_routine(engine, vip);
     set_reason(subject, engine->diagnosis.verdict_reasons[vip]);
     if (check == VERDICT_NO_CHECK)
         return;

@@ -76,6 +76,8 @@ struct ipc_subject {
     uint8_t is_muted;       /* 1: the condition is no news, or a VIP's verdict already covers it */
     uint8_t is_unreachable; /* 1: the holder has lost the network, and may not reach the receiver */
     uint8_t lacks_webhook;  /* 1: a live peer that cannot send messages */
+    /* 1: the cause only shows that the nodes are trying the service again */
+    uint8_t is_cause_routine;
     struct ipc_moves moves;
     struct ipc_incidents incidents;
     char name[CONF_NAME_MAX + 1];

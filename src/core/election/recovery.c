@@ -22,6 +22,9 @@
  * the holder has used up its own try, so the VIP could not come back in this round. */
 #define SECOND_START_NS (20 * NS_PER_S)
 
+/* With a check at its defaults, peers learn of a failed start within this time. */
+#define FAILED_START_NS (5 * NS_PER_S)
+
 /* The turns of this many ranks are spread over one heartbeat interval. */
 #define RANKS_MAX 4U
 
@@ -335,12 +338,18 @@ enum vip_ready recovery_readiness(const struct core *core, uint8_t vip)
     return has_other_healthy_holder(core, vip) ? VIP_READY_VACANT : VIP_READY_YES;
 }
 
-/* A holder cannot begin a try, so one that turns healthy has really passed its checks. */
+/* A holder cannot begin a try, so one that turns healthy has really passed its checks. A try of the
+ * first round is likely to succeed, and only has to outlast a start that fails at once. */
 bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, uint8_t holder, struct mono now)
 {
     const struct recovery *recovery = &core->recoveries[vip];
-    if (recovery->round.number == 0 || (recovery->failed_nodes & BIT(holder)) == 0)
+    if ((recovery->failed_nodes & BIT(holder)) == 0)
         return false;
-    return holder != recovery->holder ||
-           !(recovery->was_unhealthy || is_in_good_health(core, vip, now));
+    if (holder != recovery->holder)
+        return true;
+    if (recovery->was_unhealthy)
+        return false;
+    if (recovery->round.number == 0)
+        return mono_elapsed(now, recovery->healthy_since) < FAILED_START_NS;
+    return !is_in_good_health(core, vip, now);
 }

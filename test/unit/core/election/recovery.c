@@ -414,6 +414,17 @@ static void test_a_holder_that_recovers_in_place_ends_the_outage_at_once(void **
     expect_verdict(site, VERDICT_UNPROTECTED);
 }
 
+static void test_a_failed_start_in_the_first_round_does_not_end_the_outage(void **state)
+{
+    struct site *site = *state;
+
+    site_start(site);
+    site->nodes[A].service = site->nodes[B].service = FAILS_TO_START;
+    site_run(site, 2 * FAILOVER_S);
+    expect_down_for(site, GOOD_MINUTE_S);
+    assert_int_equal(site->moves[0], 2);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -441,6 +452,7 @@ int main(void)
         TEST(test_broken_peers_that_keep_taking_the_vip_do_not_put_off_the_next_round),
         TEST(test_the_verdict_stays_down_through_later_rounds_until_good_health),
         TEST(test_a_holder_that_recovers_in_place_ends_the_outage_at_once),
+        TEST(test_a_failed_start_in_the_first_round_does_not_end_the_outage),
     };
     return cmocka_run_group_tests_name("core_recovery", tests, NULL, NULL);
 }

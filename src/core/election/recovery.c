@@ -117,11 +117,17 @@ static struct mono next_round(const struct core *core, uint8_t vip)
     return mono_add(recovery->round.paused_since, pause_ns(core, vip));
 }
 
+/* A node that is cut off may be wrong about the outage, and must not return with a long pause. */
+static bool sees_the_outage(const struct core *core, uint8_t vip)
+{
+    return election_holder(core, vip) != NODE_NONE && members_live(core) != BIT(core->config.self);
+}
+
 static void begin_next_round(struct core *core, uint8_t vip)
 {
     struct recovery *recovery = &core->recoveries[vip];
     recovery->has_try = true;
-    if (pause_ns(core, vip) < PAUSE_MAX_NS)
+    if (pause_ns(core, vip) < PAUSE_MAX_NS && sees_the_outage(core, vip))
         recovery->round.number++;
     recovery->round.holders = 0;
     recovery->round.paused_since = core->now;

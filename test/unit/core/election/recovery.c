@@ -425,6 +425,21 @@ static void test_a_failed_start_in_the_first_round_does_not_end_the_outage(void 
     assert_int_equal(site->moves[0], 2);
 }
 
+static void test_a_node_counts_no_rounds_while_it_is_cut_off(void **state)
+{
+    struct site *site = *state;
+
+    start_with_failed_standbys(site);
+    cluster_link(site->cluster, A, false);
+    site_run(site, 20 * FIRST_PAUSE_S);
+    cluster_link(site->cluster, A, true);
+    break_service(site, B);
+    run_until_move(site, 2);
+    site->nodes[A].service = WORKS;
+    site_run(site, 2 * FIRST_PAUSE_S + 2); /* one pause has ended just after its return */
+    expect_server(site, A);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -453,6 +468,7 @@ int main(void)
         TEST(test_the_verdict_stays_down_through_later_rounds_until_good_health),
         TEST(test_a_holder_that_recovers_in_place_ends_the_outage_at_once),
         TEST(test_a_failed_start_in_the_first_round_does_not_end_the_outage),
+        TEST(test_a_node_counts_no_rounds_while_it_is_cut_off),
     };
     return cmocka_run_group_tests_name("core_recovery", tests, NULL, NULL);
 }

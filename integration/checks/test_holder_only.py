@@ -245,6 +245,20 @@ def test_a_failed_standby_tries_again_when_no_node_is_healthy(make_cluster, peer
     assert "tries again" in cluster["n1"].log_text()
 
 
+@timing.sensitive()
+def test_a_prompt_first_try_is_an_ordinary_failover(make_cluster):
+    """The node that served last waits long enough for the verdict to be down for a moment."""
+    pair = Pair(make_cluster, {**QUICK, "start_period": "2s"})
+    cluster = pair.start()
+    cluster.quiet(NEW_TRY + 2, lambda: cluster.holders() == {"n1"})
+    pair.stop_serving("n1")
+    cluster.wait_holder("n2")
+    pair.serve("n1")
+    cluster.settle("n1")
+    assert "is down" in cluster["n1"].log_text()
+    assert cluster["n1"].vip()["verdict"] == "unprotected"
+
+
 @pytest.mark.parametrize("fail_open", [True, False])
 @timing.sensitive()
 def test_a_failed_start_ends_the_start_period_only_with_fail_open(make_cluster, fail_open):

@@ -324,8 +324,7 @@ static struct finding judge_holder(const struct subject *subject)
         (entry->unhealthy != 0 && !subject->facts->is_starting))
         return judge_unhealthy_holder(subject);
     /* An outage ends when a try has succeeded, not each time that one begins. */
-    if (!subject->facts->was_served &&
-        recovery_is_unconfirmed(core, vip, subject->holder, subject->now))
+    if (recovery_is_unconfirmed(core, vip, subject->facts->unserved_since, subject->now))
         return found(VERDICT_DOWN, CAUSE_UNCONFIRMED, holder);
     if (is_untested)
         return found(VERDICT_UNKNOWN, CAUSE_LINK_UNTESTED, holder);

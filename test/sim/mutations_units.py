@@ -197,7 +197,7 @@ UNITS = QUORUM_UNITS | {
         "good health does not reset the rounds": {"core/election/recovery.c": [(
             "recovery->failed_nodes = 0;", "")]},
         "a repeated try ends the outage": {"core/verdict.c": [(
-            "!subject->facts->was_served &&", "false &&")]},
+            "subject->facts->unserved_since", "MONO_NEVER")]},
         "a last resort gets no time to start": {"core/election/recovery.c": [(
             "until = recovery->starts_until;", "until = core->now;")]},
         "a shared failure's end starts a try": {"core/election/recovery.c": [(

@@ -344,18 +344,22 @@ enum vip_ready recovery_readiness(const struct core *core, uint8_t vip)
     return has_other_healthy_holder(core, vip) ? VIP_READY_VACANT : VIP_READY_YES;
 }
 
-/* A holder cannot begin a try, so one that turns healthy has really passed its checks. A try of the
- * first round is likely to succeed, and only has to outlast a start that fails at once. */
-bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, uint8_t holder, struct mono now)
+bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, struct mono unserved_since,
+                             struct mono now)
 {
     const struct recovery *recovery = &core->recoveries[vip];
-    if ((recovery->failed_nodes & BIT(holder)) == 0)
+    const uint8_t holder = election_holder(core, vip);
+    const bool is_noted = holder == recovery->holder; /* or else the next step notes it */
+    if (unserved_since.ns == MONO_NEVER.ns || (recovery->failed_nodes & BIT(holder)) == 0)
         return false;
-    if (holder != recovery->holder)
-        return true;
-    if (recovery->was_unhealthy)
+    /* A holder cannot begin a try, so one that turns healthy has really passed its checks. */
+    if (is_noted && recovery->was_unhealthy)
         return false;
-    if (recovery->round.number == 0)
-        return mono_elapsed(now, recovery->healthy_since) < FAILED_START_NS;
-    return !is_in_good_health(core, vip, now);
+    if (recovery->round.number > 0)
+        return !is_noted || !is_in_good_health(core, vip, now);
+    /* A first try that closely follows the failure is an ordinary failover. After a longer outage,
+     * it has to outlast a start that fails at once. */
+    const struct mono began = is_noted ? mono_min(recovery->healthy_since, now) : now;
+    return mono_elapsed(began, unserved_since) >= FAILED_START_NS &&
+           mono_elapsed(now, began) < FAILED_START_NS;
 }

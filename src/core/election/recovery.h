@@ -12,5 +12,8 @@ void recovery_reload(struct core *core, const struct core_reload *reload);
  * the try for one of them must not put the others at risk [SPEC R166]. */
 enum vip_ready recovery_readiness(const struct core *core, uint8_t vip);
 
-/* Could this healthy holder be only trying? Its record does not show that. */
-bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, uint8_t holder, struct mono now);
+/* Must an outage still count as such, because the holder may be only trying? Its record does not
+ * show that. The VIP must have a healthy holder. `unserved_since` is MONO_NEVER without an outage.
+ */
+bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, struct mono unserved_since,
+                             struct mono now);

@@ -66,7 +66,8 @@ struct verdict_facts {
     bool link_failed;      /* the VIP's interface on this node is unusable */
     bool is_migrating;     /* `vipgossip migrate` is under way, so keepalived may serve the VIP */
     bool needs_no_standby; /* the configuration requires no standby, as with min_nodes = 1 */
-    bool was_served;       /* by the previous verdict */
+    /* When the previous verdict began, or MONO_NEVER if it says that clients are served. */
+    struct mono unserved_since;
 };
 
 /* The state of a VIP at one instant. */

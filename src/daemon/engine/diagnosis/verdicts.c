@@ -30,12 +30,13 @@ static bool has_failed_link(const struct engine *engine, uint8_t vip)
 static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)
 {
     const struct service_status *service = &engine->inputs.services[vip];
+    const struct verdict_state *previous = &engine->diagnosis.verdicts[vip];
     struct verdict_facts ret = {
         .service_failed = service->state == IPC_SERVICE_FAILED &&
                           service->vip == engine->core_config.vips[vip].id,
         .link_failed = has_failed_link(engine, vip),
         .needs_no_standby = !wants_standby(&engine->conf, &engine->conf.vips[vip]),
-        .was_served = verdict_serves(engine->diagnosis.verdicts[vip].value),
+        .unserved_since = verdict_serves(previous->value) ? MONO_NEVER : previous->since,
     };
 
     if (engine->conf.vips[vip].pool != 0)

@@ -1,19 +1,14 @@
 // SPDX-License-Identifier: MIT
 #include "protection.h"
 
-#include "common/array.h"
-#include "script/script.h"
+#include "script/executed.h"
 #include "text/buffer.h"
-#include "text/textfile.h"
 
-#include <ctype.h>
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <fnmatch.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
@@ -155,234 +150,20 @@ bool protection_check_path(const char *path, const struct passwd *user, char ret
     return true;
 }
 
-#define DEPTH_MAX      16  /* nesting of wrappers and interpreters */
-#define FIRST_LINE_MAX 256 /* the kernel's limit */
-#define WORDS_MAX      32  /* words examined per command */
-#define BLANKS         " \t"
-#define SEPARATORS     ";&|()\n" /* between shell commands */
-
-enum role {
-    ROLE_WRAPPER,     /* runs the command in its arguments */
-    ROLE_LOCKER,      /* a wrapper whose first argument is a lock file */
-    ROLE_SHELL,       /* runs a script, or the commands after -c */
-    ROLE_INTERPRETER, /* runs a script, unless it is given code or a module */
-};
-
-static const struct runner {
-    const char *name;
-    enum role role;
-    const char *code_option; /* matches the option that supplies inline code */
-} runners[] = {
-    {"@(env|timeout|nice|nohup|setsid)", ROLE_WRAPPER, NULL},
-    {"flock", ROLE_LOCKER, NULL},
-    {"?(a|ba|da|k|z)sh", ROLE_SHELL, "-*([a-zA-Z])c*([a-zA-Z])"},
-    {"python*([0-9.])", ROLE_INTERPRETER, "-*([bBdEiIOPqsSuvx])[cm]*"},
-    {"perl*([0-9.])", ROLE_INTERPRETER, "-*([0-9aclnpsStTwWX])[eE]*"},
-    {"ruby*([0-9.])", ROLE_INTERPRETER, "-*([0-9acdlnpsvwW])e*"},
-    {"php*([0-9.])", ROLE_INTERPRETER, "-*([nq])r*"},
-    {"node*([0-9.])", ROLE_INTERPRETER, "@(-+([ep])|--eval*|--print*)"},
-};
-
-struct search {
+struct verdict {
     const struct passwd *user;
     char *exposed; /* PATH_MAX bytes */
-    unsigned depth;
 };
 
-static bool check_command(struct search search, const char *program, const char *const *arguments);
-
-static bool matches(const char *pattern, const char *word)
+static bool is_protected(void *arg, const struct executed_file *file)
 {
-    return fnmatch(pattern, word, FNM_EXTMATCH) == 0;
-}
+    const struct verdict *verdict = arg;
 
-static bool is_file(const char *path)
-{
-    struct stat status;
-
-    return stat(path, &status) == 0 && S_ISREG(status.st_mode);
-}
-
-/* Finds a program as execvp() does. */
-static bool find_program(const char *name, char ret[static PATH_MAX])
-{
-    if (name[0] == '/')
-        return snprintf(ret, PATH_MAX, "%s", name) < PATH_MAX && is_file(ret);
-    for (const char *at = SCRIPT_PATH; *at != '\0'; at += strspn(at, ":")) {
-        const int length = (int)strcspn(at, ":");
-
-        if (snprintf(ret, PATH_MAX, "%.*s/%s", length, at, name) < PATH_MAX && is_file(ret) &&
-            access(ret, X_OK) == 0)
-            return true;
-        at += length;
-    }
-    return false;
-}
-
-/* Returns true for a path that does not exist yet, but might when the command runs. A word with a
- * blank is treated as text. */
-static bool is_missing(const char *word)
-{
-    return word[0] == '/' && strpbrk(word, BLANKS) == NULL && access(word, F_OK) < 0;
-}
-
-static bool check_first_line(struct search search, const char *program)
-{
-    char line[FIRST_LINE_MAX + 1] = "";
-    const char *words[WORDS_MAX + 1] = {NULL};
-    char *rest = line + 2;
-
-    if (textfile_read(program, 0, line, sizeof(line)) < 0)
-        return true; /* an unreadable program can only be a binary */
-    if (strncmp(line, "#!", 2) != 0)
-        return true;
-    line[strcspn(line, "\n")] = '\0';
-    for (size_t i = 0; i < WORDS_MAX; i++)
-        words[i] = strtok_r(i == 0 ? line + 2 : NULL, BLANKS, &rest);
-    return words[0] == NULL || words[0][0] != '/' || check_command(search, words[0], words + 1);
-}
-
-/* Copies a shell word to `ret` without its quotes. Returns the text after the word. */
-static const char *parse_word(const char *text, char *ret)
-{
-    char quote = '\0';
-    int depth = 0; /* nesting of $(...) within the word */
-
-    for (; *text != '\0'; text++) {
-        if (quote == '\0' && depth == 0 && *text != '(' && strchr(BLANKS SEPARATORS, *text) != NULL)
-            break;
-        if (quote == '\0')
-            depth += (*text == '(') - (*text == ')');
-        if (*text == quote)
-            quote = '\0';
-        else if (quote == '\0' && (*text == '"' || *text == '\''))
-            quote = *text;
-        else if (*text == '\\' && quote != '\'' && text[1] != '\0')
-            *ret++ = *++text;
-        else
-            *ret++ = *text;
-    }
-    *ret = '\0';
-    return text;
-}
-
-/* Splits the next shell command into `ret`, stopping at the first word that only the shell can
- * expand. "$@" is replaced by `parameters`. `buffer` must be as large as `text`. Returns the text
- * after the command. */
-static const char *parse_command(const char *text, const char *const *parameters, char *buffer,
-                                 const char *ret[static WORDS_MAX + 1])
-{
-    size_t count = 0;
-    bool is_known = true;
-
-    for (text += strspn(text, BLANKS); strcspn(text, SEPARATORS) > 0;
-         text += strspn(text, BLANKS)) {
-        text = parse_word(text, buffer);
-        if (count == 0 && matches("@(exec|!|if|then|else|{|+([A-Za-z0-9_])=*)", buffer))
-            continue;
-        if (is_known && strcmp(buffer, "$@") == 0)
-            while (*parameters != NULL && count < WORDS_MAX)
-                ret[count++] = *parameters++;
-        is_known = is_known && count < WORDS_MAX && strpbrk(buffer, "$`*?[<>") == NULL;
-        if (is_known) {
-            ret[count++] = buffer;
-            buffer += strlen(buffer) + 1;
-        }
-    }
-    ret[count] = NULL;
-    return text + strspn(text, SEPARATORS);
-}
-
-/* Checks each command of an inline shell script. */
-static bool check_inline(struct search search, const char *text, const char *const *parameters)
-{
-    char *buffer = malloc(strlen(text) + 1);
-    bool is_protected = buffer != NULL;
-
-    while (is_protected && *text != '\0') {
-        const char *words[WORDS_MAX + 1];
-        char program[PATH_MAX];
-
-        text = parse_command(text, parameters, buffer, words);
-        if (words[0] != NULL && find_program(words[0], program))
-            is_protected = check_command(search, program, words + 1);
-    }
-    free(buffer);
-    return is_protected;
-}
-
-/* Checks the command that a wrapper runs, skipping options, their values, numbers and
- * NAME=VALUE. */
-static bool check_wrapped(struct search search, bool has_lock_file, const char *const *arguments)
-{
-    char program[PATH_MAX];
-
-    for (const char *before = ""; *arguments != NULL; before = *arguments++) {
-        const char *word = *arguments;
-
-        if (word[0] == '-' || isdigit((unsigned char)word[0]) != 0 ||
-            matches("+([A-Za-z0-9_])=*", word))
-            continue;
-        if (has_lock_file)
-            return check_wrapped(search, false, arguments + 1);
-        if (find_program(word, program))
-            return check_command(search, program, arguments + 1);
-        if (is_missing(word))
-            return protection_check_path(word, search.user, search.exposed);
-        if (strpbrk(word, BLANKS) != NULL) /* a whole command, as after env -S or flock -c */
-            return check_inline(search, word, (const char *const[]){NULL});
-        if (before[0] != '-')
-            break;
-    }
-    return true;
-}
-
-/* Checks the script of `sh -c`. `arguments` are the words after -c: more options, the script, $0,
- * and the parameters. */
-static bool check_shell_text(struct search search, const char *const *arguments)
-{
-    while (*arguments != NULL && (*arguments)[0] == '-')
-        arguments++;
-    return *arguments == NULL ||
-           check_inline(search, arguments[0], arguments + (arguments[1] != NULL ? 2 : 1));
-}
-
-/* Checks an interpreter's script: the first word that is neither an option nor an option's
- * value. */
-static bool check_script(struct search search, const struct runner *runner,
-                         const char *const *arguments)
-{
-    for (const char *before = ""; *arguments != NULL; before = *arguments++) {
-        const char *word = *arguments;
-
-        if (matches(runner->code_option, word))
-            return runner->role != ROLE_SHELL || check_shell_text(search, arguments + 1);
-        if (word[0] == '/' && (is_file(word) || is_missing(word)))
-            return protection_check_path(word, search.user, search.exposed);
-        if (!matches("[-+]*", word) && !matches("[-+]*", before))
-            break;
-    }
-    return true;
-}
-
-static bool check_command(struct search search, const char *program, const char *const *arguments)
-{
-    if (!protection_check_path(program, search.user, search.exposed) ||
-        ++search.depth > DEPTH_MAX || !check_first_line(search, program))
-        return false;
-    for (size_t i = 0; i < ARRAY_SIZE(runners); i++) {
-        const struct runner *runner = &runners[i];
-
-        if (matches(runner->name, strrchr(program, '/') + 1))
-            return runner->code_option != NULL
-                       ? check_script(search, runner, arguments)
-                       : check_wrapped(search, runner->role == ROLE_LOCKER, arguments);
-    }
-    return true;
+    return protection_check_path(file->path, verdict->user, verdict->exposed);
 }
 
 bool protection_check_command(const char *const *arguments, const struct passwd *user,
                               char ret[static PATH_MAX])
 {
-    return check_command((struct search){user, ret, 0}, arguments[0], arguments + 1);
+    return executed_visit_possible(arguments, is_protected, &(struct verdict){user, ret});
 }

@@ -16,8 +16,7 @@
  */
 bool protection_check_path(const char *path, const struct passwd *user, char ret[static PATH_MAX]);
 
-/* Applies protection_check_path() to the program, its #! interpreter, and whatever a shell,
- * interpreter or wrapper is told to run. Programs that a script starts cannot be known. On failure
- * `ret` is the writable or missing path. `arguments` ends with NULL. */
+/* Applies protection_check_path() to each file that the command may execute (script/executed.h). On
+ * failure `ret` is the writable or missing path. `arguments` ends with NULL. */
 bool protection_check_command(const char *const *arguments, const struct passwd *user,
                               char ret[static PATH_MAX]);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "protection.h"
+#include "scripts/protection.h"
 
 #include "script/executed.h"
 #include "text/buffer.h"
@@ -29,7 +29,7 @@ struct walk {
 
 static bool is_trusted(uid_t uid, const struct passwd *user)
 {
-    return uid == 0 || uid == geteuid() || (user != NULL && uid == user->pw_uid);
+    return uid == 0 || (user != NULL && uid == user->pw_uid);
 }
 
 /* Returns whether the ACL lets an untrusted user or group write. An unreadable ACL counts as

@@ -6,10 +6,10 @@
  */
 #include "scripts/command.h"
 
-#include "protection.h"
-
 #include "launch/launch.h"
+#include "script/executed.h"
 #include "script/script.h"
+#include "scripts/protection.h"
 #include "text/utf8.h"
 
 #include <errno.h>
@@ -20,6 +20,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -75,7 +76,8 @@ static bool become_user(const char *name)
 
 /* Executes the program as its user. Standard output is discarded, because a check may print every
  * second; errors go to the log. */
-static _Noreturn void become_program(const struct script_request *request, FILE *log)
+static _Noreturn void become_program(const struct script_request *request, bool *has_started,
+                                     FILE *log)
 {
     const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 
@@ -87,15 +89,18 @@ static _Noreturn void become_program(const struct script_request *request, FILE 
         cli_error(log, "cannot switch to user %s", request->user);
         _exit(SCRIPT_NOT_RUN);
     }
+    *has_started = executed_can_start(request->arguments);
     /* Like keepalived, execvp() hands a script without #! to the shell. */
     if (null >= 0 && dup2(null, STDIN_FILENO) >= 0 && dup2(null, STDOUT_FILENO) >= 0)
         (void)execvp(request->arguments[0], (char *const *)(uintptr_t)request->arguments);
+    *has_started = false;
     cli_error(log, "cannot run %s: %s", request->arguments[0], strerror(errno));
     _exit(SCRIPT_NOT_RUN);
 }
 
-/* Runs the program until it ends or the client hangs up. Returns its exit code. */
-static uint8_t run(const struct script_request *request, int client, FILE *log)
+/* Runs the program until it ends or the client hangs up. Returns its exit code. The child sets
+ * `has_started`, which must be shared memory. */
+static uint8_t run(const struct script_request *request, int client, bool *has_started, FILE *log)
 {
     struct launch_process program;
     struct launch_end end;
@@ -104,7 +109,7 @@ static uint8_t run(const struct script_request *request, int client, FILE *log)
         return SCRIPT_NOT_RUN;
     const int result = launch_fork(&program);
     if (result == 0)
-        become_program(request, log);
+        become_program(request, has_started, log);
     if (result < 0)
         return SCRIPT_NOT_RUN;
     struct pollfd ends[] = {{.fd = program.pidfd, .events = POLLIN}, {.fd = client}};
@@ -123,19 +128,22 @@ static void serve(struct server *server, int client)
 {
     char bytes[SCRIPT_REQUEST_BYTES];
     struct script_request request;
-    uint8_t code = SCRIPT_NOT_RUN;
+    struct script_reply reply = {.code = SCRIPT_NOT_RUN};
+    bool *has_started =
+        mmap(NULL, sizeof(*has_started), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
     (void)poll(&(struct pollfd){.fd = client, .events = POLLIN}, 1, REQUEST_WAIT_MS);
     const ssize_t length = recv(client, bytes, sizeof(bytes), MSG_DONTWAIT | MSG_TRUNC);
-    if (length <= 0)
+    if (length <= 0 || has_started == MAP_FAILED)
         return;
     if (script_decode(bytes, (size_t)length, &request) &&
         (script_is_listed(&server->conf, &request) ||
          (load(server) && script_is_listed(&server->conf, &request))))
-        code = run(&request, client, server->log);
+        reply.code = run(&request, client, has_started, server->log);
     else
         cli_error(server->log, "refused a command that %s does not list", server->path);
-    (void)send(client, &code, sizeof(code), MSG_NOSIGNAL);
+    reply.has_started = *has_started;
+    (void)send(client, &reply, sizeof(reply), MSG_NOSIGNAL);
 }
 
 static bool has_user(const struct conf *conf)

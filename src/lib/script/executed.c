@@ -20,6 +20,12 @@
 #define BLANKS         " \t"
 #define SEPARATORS     ";&|()\n" /* between shell commands */
 
+/* Patterns for matches(). */
+#define ASSIGNMENT   "+([A-Za-z0-9_])=*"
+#define NUMBER       "@(+([0-9.])?([smhd])|inf?(inity))"
+#define PLAIN_OPTION "-+([euwx])"         /* of an interpreter; takes no value */
+#define EXEC_ZERO    "exec \"$0\" \"$@\"" /* how KEEPALIVED_NOTIFY is run */
+
 enum role {
     ROLE_WRAPPER,     /* runs the command in its arguments */
     ROLE_LOCKER,      /* a wrapper whose first argument is a lock file */
@@ -47,21 +53,11 @@ struct search {
     void *arg;
     const char *script; /* the script whose #! line is being followed, or NULL */
     unsigned depth;
+    bool is_certain_only;
+    bool has_other_path; /* PATH may differ from SCRIPT_PATH */
 };
 
 static bool check_command(struct search search, const char *program, const char *const *arguments);
-
-static bool visit_program(struct search search, const char *path)
-{
-    return search.visit(search.arg, &(struct executed_file){.path = path, .script = search.script});
-}
-
-static bool visit_script(struct search search, const char *path)
-{
-    const struct executed_file file = {.path = path, .script = search.script, .is_only_read = true};
-
-    return search.visit(search.arg, &file);
-}
 
 static bool matches(const char *pattern, const char *word)
 {
@@ -76,6 +72,21 @@ static const struct runner *find_runner(const char *program)
         if (matches(runners[i].name, slash != NULL ? slash + 1 : program))
             return &runners[i];
     return NULL;
+}
+
+static bool visit_program(struct search search, const char *path)
+{
+    const struct executed_file file = {
+        .path = path, .script = search.script, .is_runner = find_runner(path) != NULL};
+
+    return search.visit(search.arg, &file);
+}
+
+static bool visit_script(struct search search, const char *path)
+{
+    const struct executed_file file = {.path = path, .script = search.script, .is_only_read = true};
+
+    return search.visit(search.arg, &file);
 }
 
 static bool is_file(const char *path)
@@ -161,7 +172,7 @@ static const char *parse_command(const char *text, const char *const *parameters
     for (text += strspn(text, BLANKS); strcspn(text, SEPARATORS) > 0;
          text += strspn(text, BLANKS)) {
         text = parse_word(text, buffer);
-        if (count == 0 && matches("@(exec|!|if|then|else|{|+([A-Za-z0-9_])=*)", buffer))
+        if (count == 0 && matches("@(exec|!|if|then|else|{|" ASSIGNMENT ")", buffer))
             continue;
         if (is_known && strcmp(buffer, "$@") == 0)
             while (*parameters != NULL && count < WORDS_MAX)
@@ -176,12 +187,22 @@ static const char *parse_command(const char *text, const char *const *parameters
     return text + strspn(text, SEPARATORS);
 }
 
-/* Checks each command of an inline shell script. */
+/* Returns whether an inline shell script may work without its first command. */
+static bool has_alternative(const char *text)
+{
+    return matches("*([ \t])if *", text) ||
+           (matches("*||*", text) && !matches("*|| exit [1-9]", text));
+}
+
+/* Checks each command of an inline shell script. Only the first is certain to run. */
 static bool check_inline(struct search search, const char *text, const char *const *parameters)
 {
+    if (search.is_certain_only && has_alternative(text))
+        return true;
     char *buffer = malloc(strlen(text) + 1);
     bool is_accepted = buffer != NULL;
 
+    search.has_other_path |= matches("*PATH=*", text);
     while (is_accepted && *text != '\0') {
         const char *words[WORDS_MAX + 1];
         char program[PATH_MAX];
@@ -189,13 +210,29 @@ static bool check_inline(struct search search, const char *text, const char *con
         text = parse_command(text, parameters, buffer, words);
         if (words[0] != NULL && find_program(words[0], program))
             is_accepted = check_command(search, program, words + 1);
+        else if (words[0] != NULL && words[0][0] == '/' && search.is_certain_only)
+            is_accepted = visit_program(search, words[0]);
+        if (search.is_certain_only)
+            break;
     }
     free(buffer);
     return is_accepted;
 }
 
-/* Checks the command that a wrapper runs, skipping options, their values, numbers and
- * NAME=VALUE. */
+/* Returns true for a wrapper's options, numbers and NAME=VALUE. */
+static bool is_wrapper_setting(const char *word)
+{
+    return word[0] == '-' || isdigit((unsigned char)word[0]) != 0 || matches(ASSIGNMENT, word);
+}
+
+/* Returns true if a wrapper cannot find the program either, after find_program() has failed. */
+static bool is_certainly_absent(struct search search, const char *word)
+{
+    return word[0] == '/' ||
+           (!search.has_other_path && strchr(word, '/') == NULL && !matches(NUMBER, word));
+}
+
+/* Checks the command that a wrapper runs, skipping its settings and the values of its options. */
 static bool check_wrapped(struct search search, bool has_lock_file, const char *const *arguments)
 {
     char program[PATH_MAX];
@@ -203,18 +240,22 @@ static bool check_wrapped(struct search search, bool has_lock_file, const char *
     for (const char *before = ""; *arguments != NULL; before = *arguments++) {
         const char *word = *arguments;
 
-        if (word[0] == '-' || isdigit((unsigned char)word[0]) != 0 ||
-            matches("+([A-Za-z0-9_])=*", word))
+        if (search.is_certain_only && matches("[0-9]*", word) && !matches(NUMBER, word))
+            break; /* this may be the program, such as 7z */
+        search.has_other_path |= matches("PATH=*", word);
+        if (is_wrapper_setting(word))
             continue;
         if (has_lock_file)
             return check_wrapped(search, false, arguments + 1);
         if (find_program(word, program))
             return check_command(search, program, arguments + 1);
-        if (is_missing(word))
+        if (search.is_certain_only && before[0] != '-')
+            return !is_certainly_absent(search, word) || visit_program(search, word);
+        if (!search.is_certain_only && is_missing(word))
             return visit_program(search, word);
         if (strpbrk(word, BLANKS) != NULL) /* a whole command, as after env -S or flock -c */
             return check_inline(search, word, (const char *const[]){NULL});
-        if (before[0] != '-')
+        if (search.is_certain_only || before[0] != '-')
             break;
     }
     return true;
@@ -226,8 +267,17 @@ static bool check_shell_text(struct search search, const char *const *arguments)
 {
     while (*arguments != NULL && (*arguments)[0] == '-')
         arguments++;
-    return *arguments == NULL ||
-           check_inline(search, arguments[0], arguments + (arguments[1] != NULL ? 2 : 1));
+    if (*arguments == NULL)
+        return true;
+    if (search.is_certain_only && matches(EXEC_ZERO, arguments[0]))
+        return check_inline(search, "$@", arguments + 1);
+    return check_inline(search, arguments[0], arguments + (arguments[1] != NULL ? 2 : 1));
+}
+
+/* Node.js also looks for the script with ".js" appended. */
+static bool may_lack_suffix(const struct runner *runner, const char *script)
+{
+    return matches(runner->name, "node") && !matches("*js", script);
 }
 
 /* Checks an interpreter's script: the first word that is neither an option nor an option's
@@ -238,8 +288,11 @@ static bool check_script(struct search search, const struct runner *runner,
     for (const char *before = ""; *arguments != NULL; before = *arguments++) {
         const char *word = *arguments;
 
+        search.has_other_path |= matches("-*[il]*", word); /* such a shell reads a profile */
         if (matches(runner->code_option, word))
             return runner->role != ROLE_SHELL || check_shell_text(search, arguments + 1);
+        if (search.is_certain_only && !matches(PLAIN_OPTION, word))
+            return word[0] != '/' || may_lack_suffix(runner, word) || visit_script(search, word);
         if (word[0] == '/' && (is_file(word) || is_missing(word)))
             return visit_script(search, word);
         if (!matches("[-+]*", word) && !matches("[-+]*", before))
@@ -265,4 +318,65 @@ static bool check_command(struct search search, const char *program, const char 
 bool executed_visit_possible(const char *const *arguments, executed_visitor *visit, void *arg)
 {
     return check_command((struct search){.visit = visit, .arg = arg}, arguments[0], arguments + 1);
+}
+
+bool executed_visit_certain(const char *const *arguments, executed_visitor *visit, void *arg)
+{
+    const struct search search = {.visit = visit, .arg = arg, .is_certain_only = true};
+
+    return check_command(search, arguments[0], arguments + 1);
+}
+
+static bool is_usable(void *arg, const struct executed_file *file)
+{
+    (void)arg;
+    if (file->is_only_read)
+        return access(file->path, R_OK) == 0;
+    return file->path[0] == '/' && is_file(file->path) && access(file->path, X_OK) == 0;
+}
+
+bool executed_can_start(const char *const *arguments)
+{
+    return executed_visit_certain(arguments, is_usable, NULL);
+}
+
+static struct executed_script name_script(const char *word, const char *name, size_t length)
+{
+    struct executed_script ret = {.word = word};
+
+    (void)snprintf(ret.name, sizeof(ret.name), "%.*s", (int)length, name);
+    return ret;
+}
+
+/* `words` are the inline code, $0 and the parameters. */
+static struct executed_script guess_in_code(const char *interpreter, const char *const *words)
+{
+    const char *code = words[0];
+
+    if (matches(EXEC_ZERO, code) && words[1] != NULL)
+        return executed_guess_script(words + 1);
+    if (matches("*@(exec|!) \"$@\"*", code) && words[1] != NULL && words[2] != NULL)
+        return executed_guess_script(words + 2);
+    return code[0] == '/' ? name_script(code, code, strcspn(code, BLANKS SEPARATORS))
+                          : name_script(code, interpreter, strlen(interpreter));
+}
+
+struct executed_script executed_guess_script(const char *const *arguments)
+{
+    const struct runner *runner = find_runner(arguments[0]);
+    bool has_lock_file = runner != NULL && runner->role == ROLE_LOCKER;
+
+    for (size_t i = 1; runner != NULL && arguments[i] != NULL; i++) {
+        const char *word = arguments[i];
+
+        if (runner->code_option != NULL && matches(runner->code_option, arguments[i - 1]))
+            return guess_in_code(arguments[0], arguments + i);
+        if (is_wrapper_setting(word))
+            continue;
+        if (has_lock_file)
+            has_lock_file = false;
+        else if (arguments[i - 1][0] != '-' || (word[0] == '/' && strpbrk(word, BLANKS) == NULL))
+            return executed_guess_script(arguments + i);
+    }
+    return name_script(arguments[0], arguments[0], strlen(arguments[0]));
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "script/script.h"
 
+#include "common/array.h"
+
 #include <string.h>
 
 #define DIGITS     "0123456789"
@@ -95,4 +97,20 @@ bool script_is_listed(const struct conf *conf, const struct script_request *requ
             return true;
     }
     return false;
+}
+
+const char *script_find_hiding_setting(const char *path)
+{
+    static const struct {
+        const char *directory;
+        const char *setting;
+    } hidden[] = {
+        {"/home/", "ProtectHome"}, {"/root/", "ProtectHome"},   {"/run/user/", "ProtectHome"},
+        {"/tmp/", "PrivateTmp"},   {"/var/tmp/", "PrivateTmp"},
+    };
+
+    for (size_t i = 0; i < ARRAY_SIZE(hidden); i++)
+        if (strncmp(path, hidden[i].directory, strlen(hidden[i].directory)) == 0)
+            return hidden[i].setting;
+    return NULL;
 }

@@ -3,7 +3,7 @@
  * script: how the checker asks `vipgossip scripts` to run a program as another user.
  *
  * A request is one packet of strings, each ended by a NUL: the user, the name of this node, the
- * program and its arguments. The reply is one byte, the exit code. Closing the connection before
+ * program and its arguments. The reply is a struct script_reply. Closing the connection before
  * the reply kills the program.
  */
 #pragma once
@@ -25,6 +25,11 @@ struct script_request {
     const char *arguments[SCRIPT_ARGUMENTS_MAX + 1]; /* ends with NULL */
 };
 
+struct script_reply {
+    uint8_t code;        /* the exit code; up to 1.6.1, the reply ended here */
+    uint8_t has_started; /* 0 if the script was refused or could not be started */
+};
+
 /* Writes the packet. Returns its length, or 0 if it does not fit. Async-signal-safe. */
 size_t script_encode(const struct script_request *request, char ret[static SCRIPT_REQUEST_BYTES]);
 
@@ -33,3 +38,7 @@ bool script_decode(const char *bytes, size_t length, struct script_request *ret)
 
 /* Returns true if a check or a notify section of `conf` has exactly this user and this command. */
 bool script_is_listed(const struct conf *conf, const struct script_request *request);
+
+/* Returns the setting with which the shipped unit hides `path` from programs that have no `user`,
+ * such as "ProtectHome", or NULL. Does not follow links. */
+const char *script_find_hiding_setting(const char *path);

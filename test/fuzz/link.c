@@ -192,6 +192,12 @@ static void on_hook(void *arg, const struct ipc_hook_result *result)
     MUST(result->wait_s <= IPC_HOOK_WAIT_MAX_S);
 }
 
+static void on_notify(void *arg, const struct ipc_notify_result *result)
+{
+    (void)arg;
+    MUST(result->end <= IPC_NOTIFY_WITHOUT_USER);
+}
+
 static void on_tenants(void *arg, const struct ipc_tenants *tenants)
 {
     (void)arg;
@@ -439,6 +445,7 @@ static void open_lab(struct lab *lab)
                                                   .swarm = on_swarm,
                                                   .service = on_service,
                                                   .hook = on_hook,
+                                                  .notify = on_notify,
                                                   .tenants = on_tenants,
                                                   .mistakes = on_mistakes,
                                                   .gone = on_checker_gone,

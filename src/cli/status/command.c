@@ -16,6 +16,7 @@
  *   problems_egress      rules about the label vipgossip.egress
  *   problems_conflict    rules about conflicts over an address or a name
  *   problems_redundancy  rules about the next failover
+ *   problems_notify      the rule about notify scripts that could not run
  *   problems_webhook     the rule about undelivered messages
  *   problems_outage      remedies for an outage; verdicts that no rule explains
  *   problems_view        records a problem; what all rules share

@@ -103,6 +103,13 @@ static void on_hook_result(void *arg, const struct ipc_hook_result *result)
     (void)ipc_send(checker->descriptors.engine, result);
 }
 
+static void on_notify_result(void *arg, const struct ipc_notify_result *result)
+{
+    const struct checker *checker = arg;
+
+    (void)ipc_send(checker->descriptors.engine, result);
+}
+
 /* Stops the loop once the engine has exited and the services of the released VIPs are stopped. */
 static void exit_when_done(void *arg)
 {
@@ -210,6 +217,7 @@ static void apply_setup(struct checker *checker, int fd)
         services_apply(&checker->programs.services, setup);
         follow_services(checker);
         checker->programs.hook.conf = &setup->conf;
+        checker->programs.hook.generation = setup->generation;
         checker->programs.hook.node = setup->conf.nodes[setup->self].name;
         log_set_level(setup->verbose ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
         free(former);
@@ -346,8 +354,11 @@ static int open_all(struct checker *checker)
                                     .fetcher = checker->fetcher,
                                     .engine = checker->descriptors.engine,
                                     .gateway = checker->descriptors.gateway};
-    checker->programs.hook = (struct hook){
-        .loop = loop, .changed = pause_while_hook_runs, .ended = on_hook_result, .arg = checker};
+    checker->programs.hook = (struct hook){.loop = loop,
+                                           .changed = pause_while_hook_runs,
+                                           .ended = on_hook_result,
+                                           .notified = on_notify_result,
+                                           .arg = checker};
     hook_open(&checker->programs.hook);
     checker->programs.services = (struct services){.loop = loop,
                                                    .engine = checker->descriptors.engine,

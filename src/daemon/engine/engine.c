@@ -48,6 +48,7 @@
  *
  * hooks/: decides when the operator's programs are called
  *   notify_scripts    the notify sections, with keepalived's states
+ *   notify_faults     the notify scripts that could not run
  *   hook_calls        the hook
  *   hook_event        the hook's events
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again
@@ -218,10 +219,11 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
                                                 .arg = engine};
     const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
                                                 peering_on_seeds, engine};
-    const struct checker_link_handlers checker = {
-        from_checker_result,  from_checker_swarm, from_checker_service,
-        cloud_hook_on_result, pools_on_tenants,   pools_on_mistakes,
-        on_checker_gone,      on_socket_gone,     engine};
+    const struct checker_link_handlers checker = {from_checker_result,  from_checker_swarm,
+                                                  from_checker_service, cloud_hook_on_result,
+                                                  from_checker_notify,  pools_on_tenants,
+                                                  pools_on_mistakes,    on_checker_gone,
+                                                  on_socket_gone,       engine};
     const struct control_source control = {.status = on_status,
                                            .count = egress_link_request_counts,
                                            .events = on_events,

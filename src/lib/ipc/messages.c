@@ -78,6 +78,17 @@ static bool hook_result_is_valid(const void *message)
            text_is_valid(result->detail, sizeof(result->detail));
 }
 
+static bool notify_result_is_valid(const void *message)
+{
+    const struct ipc_notify_result *result = message;
+
+    return result->end <= IPC_NOTIFY_WITHOUT_USER && result->call.state >= CONF_NOTIFY_MASTER &&
+           result->call.state <= CONF_NOTIFY_STOP &&
+           text_is_valid(result->vip, sizeof(result->vip)) &&
+           text_is_valid(result->script, sizeof(result->script)) &&
+           text_is_valid(result->detail, sizeof(result->detail));
+}
+
 static bool stack_is_valid(const struct ipc_stack *stack)
 {
     if (stack->count > NODES_MAX || stack->is_assumed > 1)
@@ -406,6 +417,8 @@ static const struct rule rules[] = {
     [IPC_CHECKER_RESULT] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_result, result_is_valid),
     [IPC_CHECKER_SERVICE] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_service, service_is_valid),
     [IPC_CHECKER_HOOK_RESULT] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_hook_result, hook_result_is_valid),
+    [IPC_CHECKER_NOTIFY_RESULT] =
+        FIXED(IPC_CHECKER_TO_ENGINE, ipc_notify_result, notify_result_is_valid),
     [IPC_CHECKER_SWARM] = FIXED(IPC_CHECKER_TO_ENGINE, ipc_swarm, swarm_is_valid),
     [IPC_CHECKER_HOOK_CALL] = {IPC_ENGINE_TO_CHECKER | IPC_ENGINE_TO_WEBHOOK,
                                sizeof(struct ipc_hook_call), hook_call_is_valid,

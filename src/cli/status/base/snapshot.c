@@ -117,6 +117,9 @@ FIELDS(missing, STATUS_missing(ROW));
 #define OWNER struct snapshot_webhook
 FIELDS(webhook, STATUS_webhook(ROW));
 #undef OWNER
+#define OWNER struct snapshot_notify
+FIELDS(notify, STATUS_notify(ROW));
+#undef OWNER
 #define OWNER struct snapshot_reload
 FIELDS(reload, STATUS_reload(ROW));
 #undef OWNER

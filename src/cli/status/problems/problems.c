@@ -6,6 +6,7 @@
 #include "common/array.h"
 #include "problems/problems_conflict.h"
 #include "problems/problems_node.h"
+#include "problems/problems_notify.h"
 #include "problems/problems_outage.h"
 #include "problems/problems_pool.h"
 #include "problems/problems_redundancy.h"
@@ -270,6 +271,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     /* Within a severity, causes come before the VIPs that they affect. */
     EACH_CHECK (check, facts)
         judge_check(&view, check);
+    problems_find_notify(&view);
     EACH_NODE (node, facts)
         problems_find_health(&view, node);
     problems_find_duplicate(&view);

@@ -5,7 +5,8 @@
  * being killed. It reaps them all and then exits with the program's status.
  *
  * The subreaper is a fork of the checker, which has threads (libuv, libcurl), so it may call only
- * async-signal-safe functions.
+ * async-signal-safe functions. The exception is executed_can_start(), which also allocates memory;
+ * glibc allows that after fork().
  */
 #include "base/spawn.h"
 
@@ -14,6 +15,7 @@
 #include "ipc/checker.h"
 #include "launch/launch.h"
 #include "log/log.h"
+#include "script/executed.h"
 #include "text/secret.h"
 
 #include <errno.h>
@@ -41,6 +43,12 @@ struct subreaper {
     int output; /* for both stdout and stderr */
 };
 
+static void note_start(const struct spawn_plan *plan, bool has_started)
+{
+    if (plan->has_started != NULL)
+        *plan->has_started = has_started;
+}
+
 static _Noreturn void exec_program(const struct subreaper *subreaper, pid_t parent)
 {
     static const char not_started[] = "cannot run the command: ";
@@ -60,10 +68,13 @@ static _Noreturn void exec_program(const struct subreaper *subreaper, pid_t pare
             _exit(plan->work(plan->work_arg));
         }
         (void)close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+        if (plan->has_started != NULL)
+            *plan->has_started = executed_can_start(plan->arguments);
         /* execve() does not modify the lists, despite its prototype. */
         (void)execve(plan->arguments[0], (char *const *)(uintptr_t)plan->arguments,
                      (char *const *)(uintptr_t)plan->environment);
     }
+    note_start(plan, false);
     const char *why = strerrordesc_np(errno);
     (void)!write(STDERR_FILENO, not_started, sizeof(not_started) - 1);
     (void)!write(STDERR_FILENO, why, why != NULL ? strlen(why) : 0);
@@ -449,20 +460,25 @@ static int print_failure(const char *why)
 /* Acts as a local proxy for a program that vipgossip-scripts runs: it exits with the program's
  * code, and killing it kills the program. As a fork of the checker, it may call only
  * async-signal-safe functions. */
-static int run_as_proxy(const void *request)
+static int run_as_proxy(const void *arg)
 {
     static const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = SCRIPT_SOCKET};
+    const struct spawn_plan *plan = arg;
     char bytes[SCRIPT_REQUEST_BYTES];
-    const size_t length = script_encode(request, bytes);
+    const size_t length = script_encode(plan->request, bytes);
     const int fd = socket(AF_UNIX, SOCK_SEQPACKET, 0);
-    uint8_t code;
+    struct script_reply reply = {.code = SCRIPT_NOT_RUN};
 
     if (fd < 0 || connect(fd, (const struct sockaddr *)&address, sizeof(address)) < 0 ||
         send(fd, bytes, length, MSG_NOSIGNAL) < 0)
         return print_failure(strerrordesc_np(errno));
-    if (recv(fd, &code, sizeof(code), 0) != sizeof(code) || code == SCRIPT_NOT_RUN)
-        return print_failure("the program was not run; see 'journalctl -u vipgossip-scripts'");
-    return code;
+    note_start(plan, true); /* a script that times out gets no reply */
+    if (recv(fd, &reply, sizeof(reply), 0) != sizeof(reply))
+        reply.has_started = reply.code != SCRIPT_NOT_RUN;
+    note_start(plan, reply.has_started != 0);
+    if (reply.has_started == 0 && reply.code != 0)
+        (void)print_failure("the program was not run; see 'journalctl -u vipgossip-scripts'");
+    return reply.code;
 }
 
 bool delegate_is_enabled(void)
@@ -475,6 +491,7 @@ void delegate_prepare(const struct script_request *request, struct spawn_plan *p
     plan->arguments = request->arguments;
     if (request->user[0] != '\0' && delegate_is_enabled()) {
         plan->work = run_as_proxy;
-        plan->work_arg = request;
+        plan->work_arg = plan;
+        plan->request = request;
     }
 }

@@ -40,7 +40,9 @@ struct spawn_plan {
     char *output;            /* if set, gets all output; SPAWN_OUTPUT_MAX bytes and a NUL */
     bool spares_descendants; /* descendants may run and print after the program exits */
     unsigned *lingering;     /* counts killed programs that have not exited yet */
-    spawn_ended *ended;      /* called once, from the event loop */
+    bool *has_started;       /* if set, shared memory that says whether the script got to run */
+    const struct script_request *request; /* set by delegate_prepare() if the service runs it */
+    spawn_ended *ended;                   /* called once, from the event loop */
     void *arg;
 };
 

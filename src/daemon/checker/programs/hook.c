@@ -3,9 +3,11 @@
 
 #include "base/spawn.h"
 
+#include "common/name.h"
 #include "common/number.h"
 #include "common/span.h"
 #include "log/log.h"
+#include "script/executed.h"
 #include "text/buffer.h"
 
 #include <errno.h>
@@ -14,6 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #define LINGERING_POLL_MS 1000
 #define VARIABLES_MAX     15
@@ -200,6 +203,24 @@ static void report_result(const struct hook *hook, enum ipc_hook_end end, const 
     hook->ended(hook->arg, &result);
 }
 
+static enum ipc_notify_end classify_notify(const struct hook_notify *notify, enum ipc_hook_end end)
+{
+    if (end == IPC_HOOK_END_DONE)
+        return IPC_NOTIFY_RAN;
+    if (notify->has_started == NULL || !*notify->has_started)
+        return IPC_NOTIFY_NOT_STARTED;
+    return notify->lacks_user ? IPC_NOTIFY_WITHOUT_USER : IPC_NOTIFY_RAN;
+}
+
+static void report_notify(struct hook *hook, enum ipc_hook_end end, const char *line)
+{
+    struct ipc_notify_result *result = &hook->notify.result;
+
+    result->end = (uint16_t)classify_notify(&hook->notify, end);
+    ipc_text_set(result->detail, sizeof(result->detail), line);
+    hook->notified(hook->arg, result);
+}
+
 static enum ipc_hook_end classify_exit(const struct hook *hook, int code)
 {
     if (code == 0)
@@ -213,7 +234,10 @@ static void end_call(struct hook *hook, enum ipc_hook_end end, const char *line)
 {
     hook->spawn = NULL;
     (void)uv_timer_stop(&hook->timer);
-    report_result(hook, end, line);
+    if (hook->notify.result.type != 0)
+        report_notify(hook, end, line);
+    else
+        report_result(hook, end, line);
     if (hook_state(hook) == HOOK_HANGS) {
         log_warning(
             "hook %s: further calls are delayed: %u killed runs have not exited; they may be "
@@ -265,6 +289,7 @@ static void prepare_call(struct hook *hook, const char *event, const struct conf
 {
     hook->event = event;
     hook->vip[0] = '\0';
+    hook->notify.result.type = 0;
     hook->timeout_ms = hook->conf->hook_timeout_ns / NS_PER_MS;
     (void)snprintf(hook->program, sizeof(hook->program), "%s", conf_word(hook->conf, command, 0));
 }
@@ -311,6 +336,32 @@ static const struct conf_notify *find_notify(const struct conf *conf,
     return NULL;
 }
 
+/* Fills in what is known of the result before the script runs. Returns 0 or -errno. */
+static int prepare_notify(struct hook *hook, const struct script_request *request,
+                          const struct ipc_hook_call *call)
+{
+    struct hook_notify *notify = &hook->notify;
+    const struct executed_script script = executed_guess_script(request->arguments);
+
+    notify->result =
+        (struct ipc_notify_result){.type = IPC_CHECKER_NOTIFY_RESULT,
+                                   .generation = hook->generation,
+                                   .script_id = name_id(script.word) ^ name_id(request->user),
+                                   .call = call->notify};
+    ipc_text_set(notify->result.vip, sizeof(notify->result.vip), call->vip);
+    ipc_text_set(notify->result.script, sizeof(notify->result.script), script.name);
+    if (notify->has_started == NULL) {
+        bool *shared =
+            mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
+        if (shared == MAP_FAILED)
+            return -errno;
+        notify->has_started = shared;
+    }
+    *notify->has_started = false;
+    return 0;
+}
+
 static int start_notify(struct hook *hook, const struct conf_notify *notify,
                         const struct ipc_hook_call *call)
 {
@@ -320,7 +371,10 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
     char priority[sizeof("255")];
     struct spawn_plan plan = {.environment = environment.list};
     const unsigned count = spawn_arguments(hook->conf, &notify->exec, request.arguments);
+    const int error = prepare_notify(hook, &request, call);
 
+    if (error != 0)
+        return error;
     make_environment(hook, call, &environment);
     (void)snprintf(priority, sizeof(priority), "%d",
                    notify->when == CONF_NOTIFY_GROUP ? 0 : call->notify.priority);
@@ -328,12 +382,14 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
         request.arguments[count] = hook->event;
         request.arguments[count + 1] = priority;
     }
-    if (notify->user.count > 0 && !delegate_is_enabled())
+    plan.has_started = hook->notify.has_started;
+    delegate_prepare(&request, &plan);
+    hook->notify.lacks_user = notify->user.count > 0 && plan.request == NULL;
+    if (hook->notify.lacks_user)
         log_warning(
             "notify %s runs without privileges, not as %s; on a systemd host, run '" SCRIPT_ENABLE
             "'",
             hook->program, request.user);
-    delegate_prepare(&request, &plan);
     return start_program(hook, &plan);
 }
 
@@ -348,9 +404,11 @@ static void call_notify(struct hook *hook, const struct ipc_hook_call *call)
         return;
     prepare_call(hook, conf_notify_state_name(state), &notify->exec);
     const int error = start_notify(hook, notify, call);
-    if (error != 0)
-        log_warning("notify %s, %s: cannot run the command: %s", hook->program, hook->event,
-                    strerror(-error));
+    if (error == 0)
+        return;
+    log_warning("notify %s, %s: cannot run the command: %s", hook->program, hook->event,
+                strerror(-error));
+    report_notify(hook, IPC_HOOK_END_FAILED, strerror(-error));
 }
 
 void hook_open(struct hook *hook)
@@ -363,6 +421,8 @@ void hook_close(struct hook *hook)
 {
     spawn_kill(hook->spawn);
     hook->spawn = NULL;
+    if (hook->notify.has_started != NULL)
+        (void)munmap(hook->notify.has_started, sizeof(*hook->notify.has_started));
     uv_close((uv_handle_t *)&hook->timer, NULL);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * Runs the hook and the notify scripts, one call at a time and with a timeout. Every result is
- * logged, and is also reported to the engine if the event is one on which a hook may move
+ * logged. The engine also gets those of notify scripts, and of the events on which a hook may move
  * addresses.
  */
 #pragma once
@@ -20,10 +20,19 @@ enum hook_state {
     HOOK_HANGS, /* too many killed calls have not exited */
 };
 
+/* The current call of a notify script. */
+struct hook_notify {
+    struct ipc_notify_result result; /* `type` is 0 during a call of the hook */
+    bool lacks_user;
+    bool *has_started; /* shared with the child; mapped at the first call */
+};
+
 struct hook {
     uv_loop_t *loop;
     const struct conf *conf; /* a change takes effect with the next call */
     const char *node;        /* this node's name */
+    uint32_t generation;     /* of `conf` */
+    struct hook_notify notify;
     uv_timer_t timer;
     struct spawn *spawn;         /* the current call */
     const char *event;           /* name of the current call's event */
@@ -33,10 +42,12 @@ struct hook {
     unsigned lingering;         /* killed programs that have not exited yet */
     void (*changed)(void *arg); /* called when hook_state() changes outside hook_call() */
     void (*ended)(void *arg, const struct ipc_hook_result *result);
+    void (*notified)(void *arg, const struct ipc_notify_result *result);
     void *arg;
 };
 
-/* The caller sets loop, changed, ended and arg first, and conf and node before hook_call(). */
+/* The caller sets loop, the callbacks and arg first, and conf, node and generation before
+ * hook_call(). */
 void hook_open(struct hook *hook);
 /* Kills the current call. `hook` must stay valid until the loop has run once more. */
 void hook_close(struct hook *hook);

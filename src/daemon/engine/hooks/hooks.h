@@ -5,12 +5,14 @@
 #include "base/text.h"
 #include "hooks/assignment.h"
 #include "hooks/hook_event.h"
+#include "hooks/notify_faults.h"
 #include "hooks/notify_scripts.h"
 
 struct engine;
 
 struct hooks {
     struct vrrp_state vrrp_states[VIPS_MAX];
+    struct notify_faults notify_faults;
     struct assignment assignments[VIPS_MAX];
     struct absences absences;
     uint32_t failed_checks[CHECKS_MAX]; /* ids of the checks that were reported as failed */

@@ -107,6 +107,13 @@ void from_checker_service(void *arg, const struct ipc_service *service)
         report_service(engine, (uint8_t)vip, REASON_SERVICE_STARTED);
 }
 
+void from_checker_notify(void *arg, const struct ipc_notify_result *result)
+{
+    struct engine *engine = arg;
+
+    notify_faults_note(&engine->hooks.notify_faults, result);
+}
+
 void from_checker_lose_swarm(struct engine *engine)
 {
     if (engine->inputs.swarm.is_current) {

@@ -81,6 +81,7 @@ void from_keeper_message(void *arg, const struct ipc_message *message);
 void from_checker_result(void *arg, const struct ipc_result *result);
 void from_checker_swarm(void *arg, const struct ipc_swarm *swarm);
 void from_checker_service(void *arg, const struct ipc_service *service);
+void from_checker_notify(void *arg, const struct ipc_notify_result *result);
 /* Fails the checks while the checker is stalled [SPEC R55]. Call every second. */
 void from_checker_every_second(struct engine *engine);
 /* Withdraws this node's swarm report after the checker has been lost. */

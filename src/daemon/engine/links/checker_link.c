@@ -63,6 +63,8 @@ static bool on_message(void *arg)
         link->handlers.service(link->handlers.arg, &report->service);
     else if (report->type == IPC_CHECKER_HOOK_RESULT)
         link->handlers.hook(link->handlers.arg, &report->hook);
+    else if (report->type == IPC_CHECKER_NOTIFY_RESULT)
+        link->handlers.notify(link->handlers.arg, &report->notify);
     else if (report->type == IPC_POOL_TENANTS)
         link->handlers.tenants(link->handlers.arg, &report->tenants);
     else if (report->type == IPC_POOL_MISTAKES)

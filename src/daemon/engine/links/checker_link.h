@@ -12,6 +12,7 @@ struct checker_link_handlers {
     void (*swarm)(void *arg, const struct ipc_swarm *swarm);
     void (*service)(void *arg, const struct ipc_service *service);
     void (*hook)(void *arg, const struct ipc_hook_result *result);
+    void (*notify)(void *arg, const struct ipc_notify_result *result);
     void (*tenants)(void *arg, const struct ipc_tenants *tenants);
     void (*mistakes)(void *arg, const struct ipc_mistakes *mistakes);
     /* Called when the link is lost for good. `why` is a phrase for the log. */

@@ -350,6 +350,24 @@ static void pack_webhook(const struct webhook_link *link, struct mono now, struc
     pack_end(pack);
 }
 
+static void pack_notify_faults(const struct notify_faults *faults, struct pack *pack)
+{
+    pack_key_array(pack, STATUS_KEY(top, notify_faults));
+    for (unsigned i = 0; i < faults->count; i++) {
+        const struct ipc_notify_result *result = &faults->results[i];
+
+        pack_map(pack);
+        pack_key_text(pack, STATUS_KEY(notify, vip), result->vip);
+        pack_key_text(pack, STATUS_KEY(notify, state),
+                      conf_notify_state_name((enum conf_notify_when)result->call.state));
+        pack_key_text(pack, STATUS_KEY(notify, script), result->script);
+        pack_key_bool(pack, STATUS_KEY(notify, started), result->end != IPC_NOTIFY_NOT_STARTED);
+        pack_key_text(pack, STATUS_KEY(notify, detail), result->detail);
+        pack_end(pack);
+    }
+    pack_end(pack);
+}
+
 void status_reply_pack(const struct engine *engine, struct pack *pack)
 {
     const struct conf *conf = &engine->conf;
@@ -388,6 +406,7 @@ void status_reply_pack(const struct engine *engine, struct pack *pack)
     pack_drain(engine, pack);
     pack_reload(&engine->inputs.reload, pack);
     pack_webhook(&engine->report.webhook, engine->now, pack);
+    pack_notify_faults(&engine->hooks.notify_faults, pack);
     pack_counters(engine, pack);
     pack_end(pack);
 }

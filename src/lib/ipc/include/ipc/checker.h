@@ -28,6 +28,7 @@ enum ipc_checker_type {
     IPC_CHECKER_HELD,
     IPC_CHECKER_STOPS,
     IPC_CHECKER_NEIGHBOUR,
+    IPC_CHECKER_NOTIFY_RESULT,
 };
 
 #define IPC_DETAIL_MAX 96 /* bytes of a result's text, including the NUL */
@@ -119,6 +120,33 @@ struct ipc_hook_result {
 _Static_assert(sizeof(struct ipc_hook_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX,
                "no padding");
 
+struct ipc_notify {
+    uint16_t section; /* index among the VIP's notify sections */
+    uint8_t state;    /* CONF_NOTIFY_MASTER to CONF_NOTIFY_STOP */
+    uint8_t priority;
+};
+
+enum ipc_notify_end {
+    IPC_NOTIFY_RAN,          /* the script ran as configured, or succeeded without its user */
+    IPC_NOTIFY_NOT_STARTED,  /* it was refused, or could not be started */
+    IPC_NOTIFY_WITHOUT_USER, /* it failed after running without its user */
+};
+
+/* Checker to engine: how the call of a notify script has ended. */
+struct ipc_notify_result {
+    uint16_t type;       /* IPC_CHECKER_NOTIFY_RESULT */
+    uint16_t end;        /* enum ipc_notify_end */
+    uint32_t generation; /* generation of the checker's configuration when the call began */
+    uint32_t script_id;  /* the same for all sections that run one script as one user */
+    struct ipc_notify call;
+    char vip[CONF_NAME_MAX + 1];
+    char script[CONF_PATH_MAX + 1];
+    char detail[IPC_DETAIL_MAX];
+};
+_Static_assert(sizeof(struct ipc_notify_result) ==
+                   16 + CONF_NAME_MAX + 1 + CONF_PATH_MAX + 1 + IPC_DETAIL_MAX,
+               "no padding");
+
 #define IPC_MANAGERS_MAX 16
 
 /* The ready, active swarm nodes on which the stack should run vipgossip. */
@@ -160,6 +188,7 @@ union ipc_checker_report {
     struct ipc_result result;
     struct ipc_service service;
     struct ipc_hook_result hook;
+    struct ipc_notify_result notify;
     struct ipc_swarm swarm;
     struct ipc_tenants tenants;
     struct ipc_mistakes mistakes;
@@ -182,12 +211,6 @@ enum ipc_hook_event {
 
 #define IPC_HOOK_STATE_MAX  16
 #define IPC_HOOK_REASON_MAX 232
-
-struct ipc_notify {
-    uint16_t section; /* index among the VIP's notify sections */
-    uint8_t state;    /* CONF_NOTIFY_MASTER to CONF_NOTIFY_STOP */
-    uint8_t priority;
-};
 
 /* Engine to checker: an event. It carries names and addresses instead of indexes, because a reload
  * may renumber or remove them while it is in flight. Unused texts are empty. */

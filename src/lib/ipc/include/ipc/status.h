@@ -41,6 +41,8 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 
 #define STATUS_RELAYED "relayed via " /* begins a node's `path`; the relay's name follows */
 
+#define STATUS_NOTIFY_FAULTS_MAX VIPS_MAX
+
 /* clang-format off */
 #define STATUS_service(X) X(TEXT, state) X(TEXT, detail) X(TEXT, unit)
 #define STATUS_route(X)   X(NAME, route) X(TEXT, error)
@@ -118,6 +120,9 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 #define STATUS_webhook(X) X(NUMBER, queued) X(NUMBER, dropped) X(TEXT, error) X(NUMBER, failing_ms)
 #define STATUS_drain(X)   X(FLAG, node) X(LIST, vips) X(AS, kept, TRUTH, saved) X(TEXT, error)
 
+#define STATUS_notify(X) \
+    X(NAME, vip) X(NAME, state) X(NAME, script) X(FLAG, started) X(TEXT, detail)
+
 #define STATUS_join(X) \
     X(LIST, answered) X(LIST, silent) X(LIST, self) X(NUMBER, unresolved) X(TEXT, needed_for) \
     X(NUMBER, silent_ms)
@@ -149,12 +154,13 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
     X(OBJECT, refused_by, refusal) X(ARRAY, refuses, refusal, SNAPSHOT_REFUSALS_MAX) \
     X(LIST, swarm_split) X(ARRAY, swarm_missing, missing, NODES_MAX) \
     X(OBJECT, join, join) X(OBJECT, drain, drain) X(OBJECT, reload, reload) \
+    X(ARRAY, notify_faults, notify, STATUS_NOTIFY_FAULTS_MAX) \
     X(OBJECT, webhook, webhook) X(OBJECT, counters, counters)
 
 /* The objects that contain no other. */
 #define STATUS_LEAVES(Y) \
     Y(service) Y(route) Y(silence) Y(votes) Y(conflict) Y(kept) Y(tenant) Y(mistake) Y(node) \
-    Y(check) Y(refusal) Y(missing) Y(reload) Y(drain) Y(join) Y(webhook) Y(counters)
+    Y(check) Y(refusal) Y(missing) Y(reload) Y(drain) Y(join) Y(webhook) Y(notify) Y(counters)
 
 #define STATUS_FIRST(key, ...)       key
 #define STATUS_KEY_MEMBER(kind, ...) char STATUS_FIRST(__VA_ARGS__, );

@@ -39,6 +39,13 @@ static void on_result(void *arg, const struct ipc_hook_result *result)
     fixture->results++;
 }
 
+static void on_notified(void *arg, const struct ipc_notify_result *result)
+{
+    (void)arg;
+    assert_int_equal(result->end, IPC_NOTIFY_RAN);
+    assert_true(ipc_is_valid(IPC_CHECKER_TO_ENGINE, result, sizeof(*result)));
+}
+
 static void add_word(struct conf *conf, const char *word)
 {
     (void)snprintf(conf->words + conf->words_length, CONF_WORDS_BYTES - conf->words_length, "%s",
@@ -60,6 +67,7 @@ static struct fixture *begin(uint64_t timeout_ms)
     fixture->hook.node = "n1";
     fixture->hook.changed = on_changed;
     fixture->hook.ended = on_result;
+    fixture->hook.notified = on_notified;
     fixture->hook.arg = fixture;
     hook_open(&fixture->hook);
     return fixture;

@@ -51,7 +51,7 @@ static const struct {
      "this host's addresses identify one node"},
     {"state_dir", doctor_state_dir, NEEDS_CONF, "the drain state can be stored"},
     {"programs", doctor_programs, NEEDS_CONF,
-     "the daemon can use the checks' programs and sockets, and the hook"},
+     "all programs can run as configured, and checks can use their sockets"},
     {"groups", doctor_groups, NEEDS_CONF, "the daemon's user is in no group that it does not need"},
     {"units", doctor_units, NEEDS_CONF,
      "the VIPs' services can be started, and do not run on a standby"},
@@ -452,4 +452,39 @@ int doctor_command(const struct invocation *invocation)
     free(doctor);
     free(lines);
     return (int)worst - (int)DOCTOR_OK;
+}
+
+/* Prints the findings as error messages, each followed by its remedy. */
+static void print_errors(const struct doctor_line *line, FILE *err)
+{
+    for (unsigned i = 0; i < line->finding_count; i++) {
+        const struct doctor_span detail = line->findings[i].detail;
+        const struct doctor_span remedy = line->findings[i].remedy;
+
+        cli_error(err, "%.*s", (int)(detail.end - detail.start), line->detail + detail.start);
+        if (remedy.start < remedy.end)
+            print_remedy(line->remedy + remedy.start, remedy.end - remedy.start, err);
+    }
+}
+
+bool doctor_accept_programs(const struct conf *conf, struct snapshot *status, FILE *err)
+{
+    struct doctor *doctor = calloc(1, sizeof(*doctor));
+    struct doctor_line line = {0};
+
+    if (doctor == NULL)
+        return CLI_FAIL(false, err, "out of memory");
+    doctor->root = "";
+    doctor->file = CONF_FILE_DEFAULT;
+    doctor->conf = *conf;
+    doctor->status = status;
+    doctor->has_host = host_read(&doctor->host) == 0;
+    doctor->self = find_self(doctor);
+    doctor_say_commands(doctor, &line);
+    host_deinit(&doctor->host);
+    free(doctor);
+    if (line.result <= DOCTOR_OK)
+        return true;
+    print_errors(&line, err);
+    return false;
 }

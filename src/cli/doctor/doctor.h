@@ -176,6 +176,8 @@ long doctor_read_number(const struct doctor *doctor, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Copies the value of the last "KEY=value" line, or "". */
 void doctor_find_value(const char *text, const char *key, char *value, size_t size);
+/* The same, but leaves `value` alone and returns false if there is no such line. */
+bool doctor_update_value(const char *text, const char *key, char *value, size_t size);
 /* Returns whether systemd would parse `value` as true. */
 bool doctor_is_yes(const char *value);
 /* Returns whether a file in the directory contains the whole word, and its path in `found`. */
@@ -197,20 +199,35 @@ int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long 
 /* Returns the name of a running VIP daemon other than vipgossipd, or NULL. */
 const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid);
 
-/* --- the user that the unit runs the daemon as, doctor_user.c --- */
+/* --- what the daemon and other users may access, doctor_access.c --- */
 
 #define DOCTOR_UNIT_USER "vipgossip"
 
 /* Looks up the user that the unit runs as. Returns false if the unit or the user does not exist, or
  * if the user is root. */
 bool doctor_unit_user(const struct doctor *doctor, struct passwd *ret);
+/* Looks up the user of the programs that have no `user`: the unit's, or the one to which a daemon
+ * that root starts switches. Returns false if that user's rights are not known. */
+bool doctor_checker_user(const struct doctor *doctor, struct passwd *ret);
 /* Returns whether the file's mode grants the user `bit`: 4 to read, 2 to write, 1 to execute. */
 bool doctor_mode_allows(const struct stat *status, const struct passwd *user, unsigned bit);
+/* Returns true only if neither the mode, nor another group of the user, nor an ACL may grant it. */
+bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit);
 /* Describes in `why` the directory or unit setting that hides `path` from the daemon, and returns
  * `why`. Returns NULL if the path is visible. */
 #define DOCTOR_WHY_MAX 160
 const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
                               char why[static DOCTOR_WHY_MAX]);
+/* The two tests of that function: for a setting of the unit or its drop-ins, and for a directory
+ * that the user cannot enter. Both follow links. */
+bool doctor_is_hidden_by_unit(const struct doctor *doctor, const char *path,
+                              char why[static DOCTOR_WHY_MAX]);
+bool doctor_is_closed(const char *path, const struct passwd *user, char why[static DOCTOR_WHY_MAX]);
+
+/* --- the checks with `exec`, the notify scripts and the hook, doctor_commands.c --- */
+
+/* Reports each of them that this node needs, but that would not run as configured. */
+void doctor_say_commands(const struct doctor *doctor, struct doctor_line *line);
 
 /* --- keepalived, doctor_conflict.c --- */
 

@@ -89,9 +89,10 @@ static const char *value_of(const char *line, const char *key)
     return *line == '=' ? line + 1 + strspn(line + 1, BLANKS) : NULL;
 }
 
-void doctor_find_value(const char *text, const char *key, char *value, size_t size)
+bool doctor_update_value(const char *text, const char *key, char *value, size_t size)
 {
-    value[0] = '\0';
+    bool is_set = false;
+
     for (const char *line = text; line != NULL; line = strchr(line, '\n')) {
         const char *found;
         size_t length;
@@ -104,7 +105,15 @@ void doctor_find_value(const char *text, const char *key, char *value, size_t si
             length--;
         if (found != NULL)
             (void)snprintf(value, size, "%.*s", (int)length, found);
+        is_set |= found != NULL;
     }
+    return is_set;
+}
+
+void doctor_find_value(const char *text, const char *key, char *value, size_t size)
+{
+    value[0] = '\0';
+    (void)doctor_update_value(text, key, value, size);
 }
 
 bool doctor_is_yes(const char *value)

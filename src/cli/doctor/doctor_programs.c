@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Checks the programs, sockets and files that the checks and the hook need, and explains failed
+ * Checks the programs, sockets and files that the checks and scripts need, and explains failed
  * checks.
  */
 #include "conf/key.h"
@@ -22,40 +22,6 @@ static bool skip_if_invisible(const struct doctor *doctor, const char *subject, 
         return false;
     doctor_say(line, DOCTOR_SKIP, "%s: only root can examine %s", subject, path);
     return true;
-}
-
-/* Reports a program that exists, but that the daemon cannot run. */
-static void check_daemon_can_run(const struct doctor *doctor, const char *subject, const char *path,
-                                 struct doctor_line *line)
-{
-    char text[DOCTOR_WHY_MAX];
-    const char *why = doctor_why_hidden(doctor, path, text);
-    struct passwd user;
-    struct stat status;
-
-    if (why == NULL && stat(path, &status) == 0 && doctor_unit_user(doctor, &user) &&
-        !doctor_mode_allows(&status, &user, 1))
-        why = "permission denied for user " DOCTOR_UNIT_USER;
-    if (why == NULL)
-        return;
-    doctor_say(line, doctor->status->is_known ? DOCTOR_WARN : DOCTOR_FAIL,
-               "%s: vipgossipd cannot run %s: %s", subject, path, why);
-    doctor_remedy(line, "Run 'install -m 755 %s /usr/local/bin/', and configure that copy", path);
-}
-
-static void check_program(const struct doctor *doctor, const char *subject, const char *program,
-                          struct doctor_line *line)
-{
-    struct stat status;
-
-    if (program[0] != '/' || skip_if_invisible(doctor, subject, program, line))
-        return;
-    if (stat(program, &status) == 0 && S_ISREG(status.st_mode) && (status.st_mode & 0111) != 0) {
-        check_daemon_can_run(doctor, subject, program, line);
-        return;
-    }
-    doctor_say(line, DOCTOR_FAIL, "%s: %s is missing or not executable", subject, program);
-    doctor_remedy(line, "Install %s, or run 'chmod 755 %s'", program, program);
 }
 
 /* Returns whether the socket's group grants access. Before each start, the unit adds its user to
@@ -172,9 +138,7 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
         char subject[CONF_NAME_MAX + 8];
 
         (void)snprintf(subject, sizeof(subject), "check %s", check->name);
-        if (check->kind == CONF_CHECK_EXEC)
-            check_program(doctor, subject, conf_word(conf, &check->target, 0), line);
-        else if (conf_check_socket(conf, i)[0] != '\0')
+        if (conf_check_socket(conf, i)[0] != '\0')
             check_socket(doctor, subject, conf_check_socket(conf, i), line);
         check_certificate(doctor, subject, conf_word(conf, &check->ca_file, 0), line);
         check_certificate(doctor, subject, conf_word(conf, &check->cert_file, 0), line);
@@ -187,9 +151,8 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
             check_socket(doctor, conf_client_text(conf, i, subject), conf_client_socket(conf, i),
                          line);
     }
-    if (conf->hook.count > 0)
-        check_program(doctor, "hook", conf_word(conf, &conf->hook, 0), line);
     check_token_file(conf, line);
+    doctor_say_commands(doctor, line);
 }
 
 static const struct conf_check *find_check(const struct doctor *doctor, const char *name)

@@ -387,7 +387,8 @@ static void test_programs_and_sockets_of_checks_have_to_be_there(void **state)
     (void)strcpy(conf->checks[0].name, "disk");
     conf->checks[0].kind = CONF_CHECK_EXEC;
     conf->checks[0].target = (struct conf_words){.first = 0, .count = 1};
-    expect(patient, doctor_programs, DOCTOR_FAIL, "check disk: /nonexistent/check", "chmod 755");
+    expect(patient, doctor_programs, DOCTOR_FAIL, "check disk: /nonexistent/check",
+           "Install /nonexistent/check");
     conf->checks[0].kind = CONF_CHECK_DOCKER;
     conf->checks[0].target.first = sizeof("/nonexistent/check");
     expect(patient, doctor_programs, DOCTOR_WARN, "/nonexistent/docker.sock", "Start the service");
@@ -431,9 +432,10 @@ static void test_programs_and_sockets_are_looked_at_with_the_eyes_of_the_daemon(
     set_check(patient, CONF_CHECK_EXEC, "program");
     assert_int_equal(chmod(patient->doctor.conf.words, 0700), 0);
     expect(patient, doctor_programs, DOCTOR_FAIL, "not accessible to user vipgossip",
-           "install -m 755");
+           "install -m 750 -g 4711");
     assert_int_equal(chmod(patient->root, 0755), 0);
-    expect(patient, doctor_programs, DOCTOR_FAIL, "permission denied for user", "install -m 755");
+    expect(patient, doctor_programs, DOCTOR_FAIL, "permission denied for user",
+           "install -m 750 -g 4711");
     assert_int_equal(chmod(patient->doctor.conf.words, 0755), 0);
     expect(patient, doctor_programs, DOCTOR_OK, "1 check", "");
     lay(patient, unit, UNIT_OF_USER "PrivateTmp=yes\n");

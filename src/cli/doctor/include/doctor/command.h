@@ -14,5 +14,13 @@ int doctor_command(const struct invocation *invocation);
 bool doctor_find_configuration(const struct invocation *invocation,
                                char path[static DOCTOR_FILE_BYTES]);
 
+struct conf;
+struct snapshot;
+
+/* Returns false, after printing each cause and its fix, if a check, a notify script or the hook
+ * certainly cannot run as `conf`, the default file, asks. `status` is empty if no daemon runs. For
+ * root only. */
+bool doctor_accept_programs(const struct conf *conf, struct snapshot *status, FILE *err);
+
 /* Prints the list of checks for `vipgossip help doctor`. */
 void doctor_list_checks(FILE *out);

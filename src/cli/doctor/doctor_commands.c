@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: MIT
+/* Reports the checks, the notify scripts and the hook that would not run as configured. */
+#include "doctor.h"
+
+#include "runnable.h"
+#include "runnable_remedy.h"
+
+#include "common/bits.h"
+#include "script/executed.h"
+#include "script/script.h"
+
+#include <string.h>
+
+struct report {
+    const struct doctor *doctor;
+    struct doctor_line *line;
+    bool wants_failures; /* or else the lesser findings */
+};
+
+static enum doctor_result rate_obstacle(const struct doctor *doctor,
+                                        enum runnable_obstacle obstacle)
+{
+    if (obstacle == RUNNABLE_UNKNOWN)
+        return DOCTOR_SKIP;
+    /* A running daemon may have been started without the unit. */
+    return obstacle == RUNNABLE_OUT_OF_REACH && doctor->status->is_known ? DOCTOR_WARN
+                                                                         : DOCTOR_FAIL;
+}
+
+static struct advice_text describe_obstacle(const struct runnable *verdict, const char *user)
+{
+    const struct advice_text file =
+        verdict->script[0] != '\0'
+            ? advice_format("the interpreter %s of %s", verdict->file, verdict->script)
+            : advice_format("%s", verdict->file);
+
+    switch (verdict->obstacle) {
+    case RUNNABLE_YES:
+        break;
+    case RUNNABLE_UNKNOWN:
+        return advice_format("only root can examine %s", file.text);
+    case RUNNABLE_NO_USER:
+        return advice_format("%s cannot run as %s: there is no such user", file.text, user);
+    case RUNNABLE_MISSING:
+        return advice_format("%s is missing or not a program", file.text);
+    case RUNNABLE_NOT_EXECUTABLE:
+        return advice_format("%s is not executable", file.text);
+    case RUNNABLE_NO_INTERPRETER:
+        return advice_format("%s does not begin with a #! line", file.text);
+    case RUNNABLE_OUT_OF_REACH:
+        return advice_format("vipgossipd cannot run %s: %s", file.text, verdict->why);
+    case RUNNABLE_EXPOSED:
+        return advice_format("%s may not run as %s, because another user can change %s", file.text,
+                             user, verdict->exposed);
+    case RUNNABLE_CONF_EXPOSED:
+        return advice_format("%s may not run as %s, because users other than root can change the "
+                             "configuration through %s",
+                             file.text, user, verdict->exposed);
+    }
+    return file;
+}
+
+/* Adds a finding if it belongs to this pass. A warning is shown beside a failure too, so that all
+ * can be fixed at once. */
+static bool say(const struct report *report, enum doctor_result result, const char *subject,
+                const char *text)
+{
+    const bool is_lesser = result == DOCTOR_WARN && report->line->result == DOCTOR_FAIL;
+    const struct advice_text finding = advice_format("%s: %s", subject, text);
+
+    /* One script often has a section for each state. */
+    if (report->wants_failures != (result == DOCTOR_FAIL) ||
+        strstr(report->line->detail, finding.text) != NULL)
+        return false;
+    doctor_say(report->line, is_lesser ? DOCTOR_FAIL : result, "%s", finding.text);
+    return true;
+}
+
+/* This is only a warning, because the program may well work without its user. */
+static void say_no_socket(const struct report *report, const char *subject, const char *script,
+                          const char *user)
+{
+    if (!say(report, DOCTOR_WARN, subject,
+             advice_format("%s would run without privileges, not as %s, because "
+                           "vipgossip-scripts.socket is off",
+                           script, user)
+                 .text))
+        return;
+    if (report->doctor->status->container)
+        doctor_remedy(report->line, "Remove `user`, which has no effect in a container");
+    else
+        doctor_remedy(report->line,
+                      "%s '" SCRIPT_ENABLE "', or remove `user` if the program needs no privileges",
+                      doctor_has_systemd(report->doctor) ? "Run" : "On a systemd host, run");
+}
+
+static void say_command(const struct report *report, const char *subject,
+                        const struct conf_words *command, const char *user)
+{
+    const struct doctor *doctor = report->doctor;
+    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
+    struct runnable verdict;
+
+    for (unsigned i = 0; i < command->count && i < CONF_ARGUMENTS_MAX; i++)
+        arguments[i] = conf_word(&doctor->conf, command, i);
+    if (arguments[0] == NULL || arguments[0][0] != '/')
+        return;
+    runnable_judge(doctor, arguments, user, &verdict);
+    if (verdict.obstacle != RUNNABLE_YES && say(report, rate_obstacle(doctor, verdict.obstacle),
+                                                subject, describe_obstacle(&verdict, user).text))
+        runnable_remedy_add(doctor, &verdict, report->line);
+    if (verdict.lacks_socket)
+        say_no_socket(report, subject, executed_guess_script(arguments).name, user);
+}
+
+/* Returns whether the check applies to a VIP that this node may hold. */
+static bool is_check_needed(const struct doctor *doctor, const struct conf_check *check)
+{
+    EACH_BIT (vip, conf_check_vips(&doctor->conf, check))
+        if (doctor_is_candidate(doctor, &doctor->conf.vips[vip]))
+            return true;
+    return false;
+}
+
+/* Returns a VIP for which this node calls that notify section, or NULL. The addresses of a pool may
+ * share a section. */
+static const struct conf_vip *find_notified_vip(const struct doctor *doctor, unsigned notify)
+{
+    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
+        const struct conf_vip *vip = &doctor->conf.vips[i];
+
+        if (notify >= vip->notify_first && notify - vip->notify_first < vip->notify_count &&
+            doctor_is_candidate(doctor, vip))
+            return vip;
+    }
+    return NULL;
+}
+
+static void say_each_command(const struct report *report)
+{
+    const struct conf *conf = &report->doctor->conf;
+
+    for (unsigned i = 0; i < conf->check_count; i++) {
+        const struct conf_check *check = &conf->checks[i];
+
+        if (check->kind == CONF_CHECK_EXEC && is_check_needed(report->doctor, check))
+            say_command(report, advice_format("check %s", check->name).text, &check->target,
+                        conf_word(conf, &check->user, 0));
+    }
+    for (unsigned i = 0; i < conf->notify_count; i++) {
+        const struct conf_notify *notify = &conf->notifies[i];
+        const struct conf_vip *vip = find_notified_vip(report->doctor, i);
+
+        if (vip != NULL)
+            say_command(report, advice_format("notify of VIP %s", vip->name).text, &notify->exec,
+                        conf_word(conf, &notify->user, 0));
+    }
+    say_command(report, "hook", &conf->hook, "");
+}
+
+void doctor_say_commands(const struct doctor *doctor, struct doctor_line *line)
+{
+    /* Failures come first, because each removes the warnings before it. */
+    say_each_command(&(struct report){doctor, line, true});
+    say_each_command(&(struct report){doctor, line, false});
+}

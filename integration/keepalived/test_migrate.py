@@ -2,12 +2,13 @@
 """The commands of docs/KEEPALIVED.md, on hosts with systemd and Debian's keepalived."""
 import re
 import socket
+import subprocess
 import time
 
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import parity, systemd
+from lab import network, parity, systemd
 
 VIP = lab_cluster.VIP
 SECOND = "10.77.0.101"
@@ -344,3 +345,48 @@ def test_the_way_back_works_with_a_connection_open(make_hosts, order):
         time.sleep(1)
         assert client.stop().answered_by() == ["n1"]
     assert not any(host.runs("vipgossipd") for host in hosts)
+
+
+def ask_service(cluster):
+    """Returns the name of the host that serves the client, or "" if none does."""
+    curl = cluster.net.hosts[network.CLIENT].ns.command(
+        "curl", "-q", "--noproxy", "*", "-sm1", f"http://{VIP}:8099/hostname")
+    return subprocess.run(curl, capture_output=True, text=True, timeout=20).stdout.strip()
+
+
+@pytest.mark.long
+@pytest.mark.two_holders("the kernel of a host without power")
+def test_a_script_of_the_login_user_is_refused_and_serves_after_the_printed_fix(make_hosts):
+    cluster, hosts = make_hosts(*(instance(VIP, priority) for priority in (150, 100)))
+    for host, priority in zip(hosts, (150, 100)):
+        host.shell("useradd -m pi && mkdir /srv/app && cp /etc/hostname /srv/app")
+        (host.root / "etc/systemd/system/app.service").write_text(
+            "[Service]\nExecStart=/usr/bin/python3 -m http.server -d /srv/app 8099\n")
+        (host.root / "home/pi/role.sh").write_text(
+            "#!/bin/sh\ncase $3 in MASTER) systemctl start app ;; "
+            "BACKUP | FAULT) systemctl stop app ;; esac\n")
+        (host.keepalived / "keepalived.conf").write_text(
+            instance(VIP, priority, "notify /home/pi/role.sh"))
+        host.shell("chown pi /home/pi/role.sh && chmod 755 /home/pi/role.sh && "
+                   "systemctl daemon-reload && systemctl restart keepalived")
+    cluster.wait_until(lambda: ask_service(cluster) == "n1", "keepalived has started the service")
+    for host in hosts:
+        host.shell(IMPORT, (1,))
+        said = host.shell("vipgossip migrate prepare </root/cluster.key", (1,))
+        print(said)
+        assert "/home/pi/role.sh may not run as root" in said
+        assert "/home/pi/role.sh may not run as root" in host.doctor("programs")["detail"]
+        assert host.runs("keepalived") and not host.runs("vipgossipd")
+        assert ask_service(cluster) == "n1"
+        for fix in re.findall(r"Fix: Run '(.*?)'", said):
+            host.shell(fix)
+        host.shell("vipgossip migrate prepare </root/cluster.key")
+    finish(cluster, hosts, {VIP: "n1"})
+    assert [host.doctor("programs")["result"] for host in hosts] == ["ok", "ok"]
+    assert ask_service(cluster) == "n1" and not hosts[1].runs("app")
+    cluster.net.link("n1", False)
+    network.kill([hosts[0].init])
+    cut = time.monotonic()
+    cluster.wait_until(lambda: ask_service(cluster) == "n2", "n2 serves the client")
+    print(f"served after {time.monotonic() - cut:.1f} s")
+    assert hosts[1].facts()["notify_faults"] == []

@@ -22,10 +22,10 @@
 #include "common/clock.h"
 #include "conf/key.h"
 #include "conf/routed.h"
+#include "doctor/command.h"
 #include "host/host.h"
 #include "ipc/control.h"
 #include "launch/launch.h"
-#include "script/script.h"
 #include "shared/client.h"
 
 #include <errno.h>
@@ -157,19 +157,13 @@ static bool install_key(const struct migration *self)
     return ret;
 }
 
-static bool has_script_service(const struct migration *self)
+/* A notify script that cannot run would otherwise show only at the first failover. */
+static bool can_run_programs(struct migration *self)
 {
-    unsigned users = 0;
-
-    for (unsigned i = 0; i < self->conf.check_count; i++)
-        users += self->conf.checks[i].user.count;
-    for (unsigned i = 0; i < self->conf.notify_count; i++)
-        users += self->conf.notifies[i].user.count;
-    if (users == 0 || access(SCRIPT_SOCKET, F_OK) == 0)
-        return true;
-    return CLI_FAIL(false, self->err,
-                    "the configuration has scripts with a user.\nRun '" SCRIPT_ENABLE
-                    "', or remove the user lines if the scripts need no privileges.");
+    (void)refresh_status(self);
+    return doctor_accept_programs(&self->conf, self->facts, self->err) ||
+           CLI_FAIL(false, self->err,
+                    "nothing has been changed. Fix the above, and repeat this command.");
 }
 
 /* Fills in `absent` and `copies` from the addresses of this host. */
@@ -268,8 +262,10 @@ static bool is_served(const struct snapshot *facts)
 
 static bool prepare(struct migration *self)
 {
+    if (!can_run_programs(self))
+        return false;
     self->reports_migration = true;
-    if (!has_script_service(self) || !install_key(self) || !drain_routed_vips(self) ||
+    if (!install_key(self) || !drain_routed_vips(self) ||
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
         return false;
     if (!wait_until(self, progress_is_ready, READY_MS))

@@ -1,0 +1,298 @@
+# SPDX-License-Identifier: MIT
+"""What doctor, `migrate prepare` and status say about a program that cannot run as configured. The
+migration under a real systemd is in keepalived/test_migrate.py."""
+import json
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import sys
+
+import pytest
+
+from lab import cluster as lab_cluster
+from lab import paths
+
+pytestmark = pytest.mark.root("switch users")
+CONF = "/etc/vipgossip/vipgossip.conf"
+ENABLE = "systemctl enable --now vipgossip-scripts.socket"
+UNIT = "/etc/systemd/system/vipgossipd.service"
+# The build may be below /home, so it is mounted elsewhere first.
+FILES = """
+mount -t tmpfs -o mode=755 run /run
+mkdir /run/build /run/upper /run/work
+mount --bind "$1" /run/build
+mount -t overlay overlay -o lowerdir=/etc,upperdir=/run/upper,workdir=/run/work /etc
+mkdir -p /etc/vipgossip /etc/systemd/system
+for path in /etc/vipgossip /etc/systemd/system /home /srv /var/lib; do
+    mount -t tmpfs -o mode=755 none $path
+done
+sed -i '/^vipgossip:/d; /^pi:/d' /etc/passwd /etc/group
+printf 'vipgossip:x:64900:64900::/:/bin/false\npi:x:64901:64901::/home/pi:/bin/sh\n' >>/etc/passwd
+printf 'vipgossip:x:64900:\npi:x:64901:\nteam:x:64902:pi\n' >>/etc/group
+install -d -o pi /home/pi
+install -d -o vipgossip /run/vipgossip /var/lib/vipgossip
+printf '#!/bin/sh\nid -un >>/run/ran\n' >/srv/s
+chmod 755 /srv/s
+install -o pi /srv/s /home/pi/s
+install -m 666 /dev/null /run/ran
+echo ready
+exec sleep 600
+"""
+SERVICE = """import os, socket
+listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+listener.bind("/run/vipgossip-scripts.sock")
+os.chown("/run/vipgossip-scripts.sock", 64900, 0)
+listener.listen()
+print("ready", flush=True)
+os.dup2(listener.fileno(), 0)
+os.execvp("vipgossip", ["vipgossip", "scripts"])
+"""
+SANDBOX = rf"printf '[Service]\nUser=vipgossip\nProtectHome=yes\n' >{UNIT}"
+ODD = "/home/pi/my $(role) !.sh"
+
+
+def keys(command, user=None):
+    return f"exec = {{{json.dumps(command)[1:-1]}}}" + (f' user = "{user}"' if user else "")
+
+
+def notify(command, user=None, state="master"):
+    return f'notify "{state}" {{ {keys(command, user)} }}\n'
+
+
+class Host:
+    """n1, with its own /etc, /run, /home and /srv. /srv/s and /home/pi/s record their user."""
+
+    def __init__(self, cluster):
+        self.cluster, self.node = cluster, cluster["n1"]
+        anchor = self.spawn(*self.node.host.ns.command("unshare", "--mount", "sh", "-ec", FILES,
+                                                       "sh", str(paths.BUILD)))
+        self.root = pathlib.Path(f"/proc/{anchor.pid}/root")
+        self.enter = ["nsenter", "-t", str(anchor.pid), "-m", "-n", "env",
+                      "PATH=/run/build:/usr/sbin:/usr/bin:/sbin:/bin"]
+        self.node.command = lambda: [*self.enter, "vipgossipd"]
+
+    def spawn(self, *command):
+        process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True, umask=0o022)
+        self.cluster.closers.append(lambda: (process.kill(), process.wait(5)))
+        with process.stdout:
+            assert process.stdout.readline() == "ready\n"
+        return process
+
+    def sh(self, line, check=True):
+        done = subprocess.run([*self.enter, "sh", "-ec", line], input="", stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True, timeout=30, umask=0o022)
+        assert done.returncode == 0 or not check, done.stdout
+        return done.stdout
+
+    def configure(self, inside="", outside=""):
+        (self.root / CONF[1:]).write_text(
+            f'cluster = "c"\nnode "n1" {{ address = "10.77.0.1" }}\n{outside}\n'
+            f'vip "web" {{ address = "{lab_cluster.VIP}"\n{inside}}}\n')
+        self.sh(f"chmod 644 {CONF}")
+
+    def enable_socket(self):
+        self.spawn(*self.enter, sys.executable, "-c", SERVICE)
+
+    def refusal(self):
+        """Without a key, `prepare` changes nothing even if it accepts the programs."""
+        said = self.sh("vipgossip migrate prepare", check=False)
+        return None if "cluster.key does not exist" in said else said
+
+    def doctor(self, prefix=""):
+        lines = json.loads(self.sh(f"{prefix} vipgossip doctor --json", check=False))["checks"]
+        return next(line for line in lines if line["name"] == "programs")
+
+    def status(self):
+        return json.loads(self.sh("vipgossip status --json", check=False))
+
+    def faults(self):
+        return [(one["script"], one["started"]) for one in self.status()["notify_faults"]]
+
+    def wait_calls(self, count):
+        self.cluster.wait_until(
+            lambda: len(re.findall(r", (MASTER|FAULT): ", self.node.log_text())) >= count,
+            f"{count} calls have ended")
+
+    def start(self, calls=1):
+        (self.root / "etc/vipgossip/cluster.key").write_text(self.cluster.key)
+        self.sh("chmod 600 /etc/vipgossip/cluster.key")
+        self.node.start()
+        self.wait_calls(calls)
+
+    def wait_faults(self, expected):
+        self.cluster.wait_until(lambda: self.faults() == expected, f"the faults are {expected}")
+
+
+@pytest.fixture
+def host(make_cluster):
+    return Host(make_cluster(1))
+
+
+@pytest.mark.parametrize("setup, command, user, cause", [
+    ("", ["/home/pi/s"], "root", "/home/pi/s may not run as root, because another user can change"),
+    ("", ["/usr/bin/timeout", "5", "sh", "/home/pi/s"], "root", "/home/pi/s may not run"),
+    ("cp /srv/s '/home/pi/a (b)!'", ["/usr/bin/env", "/home/pi/a (b)!"], "root", "may not run"),
+    ("ln -s /home/pi/s /srv/link", ["/srv/link"], "root", "can change /home/pi"),
+    ("chown pi /srv/s", ["/srv/s"], "root", "can change /srv/s"),
+    ("chmod 777 /srv/s", ["/srv/s"], "pi", "can change /srv/s"),
+    (f"chown pi {CONF}", ["/srv/s"], "root", f"the configuration through {CONF}"),
+    ("chmod 644 /srv/s", ["/usr/bin/env", "/srv/s"], "root", "/srv/s is not executable"),
+    ("chmod 700 /srv/s", ["/srv/s"], "pi", "permission denied for user pi"),
+    ("chmod 711 /srv/s", ["/srv/s"], None, "permission denied for user vipgossip"),
+    ("chmod 700 /srv", ["/bin/sh", "/srv/s"], None, "/srv is not accessible to user vipgossip"),
+    ("mount -o remount,bind,noexec /srv", ["/srv/s"], "root", "noexec"),
+    ("sed -i 1d /srv/s", ["/srv/s"], None, "/srv/s does not begin with a #! line"),
+    (r"sed -i 's/$/\r/' /srv/s", ["/srv/s"], None, "of /srv/s is missing"),
+    (f"{SANDBOX}; ln -s /home/pi/s /srv/link", ["/srv/link"], None, "ProtectHome="),
+])
+def test_a_script_runs_as_asked_after_the_printed_fix(host, setup, command, user, cause):
+    host.configure(notify(command, user))
+    host.sh(setup)
+    host.enable_socket()
+    said = host.refusal()
+    assert cause in said
+    host.sh(re.search(r"Fix: [^']*'(.*?)'", said).group(1))
+    assert host.refusal() is None
+    assert host.sh("stat -c %U:%a /home/pi /home/pi/s").split() == ["pi:755"] * 2
+    host.start()
+    assert host.sh("cat /run/ran").split() == [user or "vipgossip"]
+
+
+def test_a_copy_is_as_private_as_its_script_and_replaces_no_other(host):
+    host.sh(f"chmod 700 /home/pi; install -D /srv/s /home/pi/bin/s; cp /srv/s '{ODD}'")
+    host.configure("".join(notify(["/bin/sh", path], "root")
+                           for path in ("/home/pi/s", "/home/pi/bin/s", ODD)))
+    host.enable_socket()
+    for fix in re.findall(r"Fix: Run '(.*?)'", host.refusal()):
+        host.sh(fix)
+    copies = host.sh(r"find /etc/vipgossip/scripts -type f -printf '%m %P\n'")
+    assert sorted(copies.splitlines()) == [
+        "750 home-pi-bin/s", "750 home-pi/my $(role) !.sh", "750 home-pi/s"]
+
+
+@pytest.mark.parametrize("setup, command, user", [
+    ("chmod 700 /srv /srv/s", ["/srv/s"], "root"),
+    ("chgrp team /srv /srv/s; chmod 750 /srv /srv/s", ["/srv/s"], "pi"),
+    (SANDBOX, ["/home/pi/s"], "pi"),
+    (rf"{SANDBOX}; mkdir {UNIT}.d; printf '[Service]\nProtectHome=read-only\n' >{UNIT}.d/a.conf",
+     ["/home/pi/s"], None),
+    ("sed -i 1d /srv/s", ["/srv/s"], "root"),
+    ("sed -i 1d /srv/s", ["/usr/bin/env", "/srv/s"], None),
+    ("chmod 644 /srv/s", ["/bin/sh", "-e", "/srv/s", "/absent"], None),
+    ("", ["/usr/bin/env", "PATH=/srv:/usr/bin", "s"], None),
+    ("", ["/usr/bin/timeout", "-s", "KILL", ".5m", "/srv/s"], None),
+    ("", ["/usr/bin/flock", "-n", "/run/lock", "/srv/s"], "root"),
+    ("", ["/bin/sh", "-c", "[ -x /absent ] && /absent; /srv/s"], "root"),
+    ("", ["/bin/sh", "-c", "/absent || /srv/s"], None),
+])
+def test_a_script_that_runs_is_not_reported(host, setup, command, user):
+    host.configure(notify(command, user))
+    host.sh(setup)
+    host.enable_socket()
+    assert host.refusal() is None
+    host.start()
+    assert host.sh("cat /run/ran").split() == [user or "vipgossip"]
+
+
+@pytest.mark.main_path
+def test_doctor_reports_checks_notify_scripts_and_the_hook_at_once(host):
+    host.configure(notify(["/home/pi/s"], "root", "stop") + notify(["/home/pi/s"], "root"),
+                   f'hook = "/absent"\ncheck "c" {{ {keys(["/usr/bin/env", "absent"])} }}')
+    line = host.doctor()
+    assert line["result"] == "fail" and ENABLE in line["remedy"]
+    assert line["detail"].split("; ") == [
+        "check c: absent is missing or not a program",
+        "notify of VIP web: /home/pi/s may not run as root, because another user can change "
+        "/home/pi",
+        "hook: /absent is missing or not a program",
+        "notify of VIP web: /home/pi/s would run without privileges, not as root, because "
+        "vipgossip-scripts.socket is off"]
+
+
+def test_a_node_needs_no_script_of_a_vip_that_it_cannot_hold(host):
+    host.configure('nodes = {"n2"}\n' + notify(["/absent"], "root"),
+                   f'node "n2" {{ address = "10.77.0.2" }}\ncheck "c" {{ {keys(["/absent"])} }}')
+    assert host.refusal() is None
+
+
+def test_without_root_doctor_reports_only_what_it_can_see(host):
+    as_pi = "setpriv --reuid pi --regid pi --clear-groups"
+    host.sh("chmod 700 /srv")
+    host.configure(notify(["/srv/s"], "root"))
+    host.enable_socket()
+    assert host.doctor(as_pi)["result"] == "ok"
+    host.configure(notify(["/home/pi/s"], "root"))
+    assert host.doctor(as_pi)["result"] == "fail"
+
+
+@pytest.mark.parametrize("user", [None, "root"])
+def test_status_tells_a_script_that_did_not_start_from_one_that_failed(host, user):
+    host.sh(r"printf '#!/usr/bin/env absent\n' >/srv/lost; chmod 755 /srv/lost")
+    commands = [*(["/bin/sh", "-c", f"exit {code}"] for code in (1, 126, 127)),
+                ["/bin/sh", "-c", "kill $$"], ["/bin/sleep", "9"], ["/absent"], ["/srv/s"],
+                ["/usr/bin/env", "absent"], ["/bin/sh", "-c", "/gone --token secret"],
+                ["/bin/sh", "-c", 'exec "$0" "$@"', "/srv/lost"]]
+    host.configure("".join(notify(command, user) for command in commands), "hook_timeout = 1s")
+    host.enable_socket()
+    host.start(len(commands))
+    host.wait_faults([(name, False) for name in ("/absent", "absent", "/gone", "/srv/lost")])
+
+
+def test_without_its_user_a_script_counts_only_if_it_fails(host):
+    host.configure(notify(["/srv/s"], "root") + notify(["/usr/bin/touch", "/srv/up"], "root"))
+    assert ENABLE in host.refusal()
+    host.start(2)
+    host.wait_faults([("/usr/bin/touch", True)])
+    assert ENABLE in host.status()["problem_remedies"][0]
+    assert host.doctor()["result"] == "warn"
+
+
+@pytest.mark.main_path
+def test_the_warning_outlives_the_checker_and_ends_with_a_reload(host):
+    host.configure(notify(["/home/pi/s"], "root") + notify(["/srv/s"], "ghost"),
+                   f'check "c" {{ {keys(["/srv/s"])} interval = 200ms rise = 1 }}')
+    host.enable_socket()
+    assert "/srv/s cannot run as ghost: there is no such user" in host.refusal()
+    host.start(2)
+    host.wait_faults([("/home/pi/s", False), ("/srv/s", False)])
+    os.kill(host.node.pid_of("checker"), signal.SIGKILL)
+    host.sh(": >/run/ran")
+    host.cluster.wait_until(lambda: len(host.sh("cat /run/ran").split()) > 1, "checks run again")
+    status = host.status()
+    assert (status["status"], status["problem_codes"]) == ("warning", ["notify_not_run"] * 2)
+    assert host.cluster.holders() == {"n1"}
+    host.sh("vipgossip reload")
+    assert host.status()["status"] == "ok"
+
+
+def test_a_good_call_ends_the_warning_only_for_its_own_script(host):
+    host.configure(
+        notify(["/srv/role", "up"]) + notify(["/absent"]) + notify(["/srv/role"], state="fault"),
+        f'fail_open = false\ncheck "c" {{ {keys(["/usr/bin/test", "!", "-e", "/srv/role"])} '
+        "interval = 200ms rise = 1 }")
+    host.start(2)
+    host.wait_faults([("/srv/role", False), ("/absent", False)])
+    host.sh("mv /srv/s /srv/role")
+    host.wait_faults([("/absent", False)])
+
+
+def test_a_node_that_joins_does_not_end_the_warning(make_cluster):
+    cluster = make_cluster(2)
+    shared = {key: value for key, value in cluster.config.items() if key != "node"}
+    vip = {**shared["vip"]["web"], "notify": {"master": {"exec": ["/absent"]}}}
+    for name in cluster.nodes:
+        cluster[name].write_config({**shared, "vip": {"web": vip}})
+    cluster["n1"].start("-n", "n1")
+    cluster.wait_until(lambda: (cluster["n1"].status() or {}).get("notify_faults"), "n1 warns")
+    cluster["n2"].start("-n", "n2")
+    cluster.wait_until(lambda: len(cluster["n1"].status()["nodes"]) == 2, "n2 has joined")
+    assert "notify_not_run" in cluster["n1"].status()["problem_codes"]
+
+
+def test_in_a_container_root_cannot_run_another_users_private_script(host):
+    host.sh("sed -i /^vipgossip:/d /etc/passwd; chmod 700 /srv/s /home/pi/s")
+    host.configure(notify(["/srv/s"]) + notify(["/home/pi/s"]))
+    assert host.doctor("container=docker")["detail"] == (
+        "notify of VIP web: vipgossipd cannot run /home/pi/s: permission denied for user root")

@@ -309,6 +309,17 @@ class Pair(unittest.TestCase):
                                 "track_file f {\nfile /run/f\n}")
             self.assertEqual(re.findall(r"weight = (\S+)", said), wanted)
 
+    def test_a_file_that_the_daemon_cannot_read_is_checked_as_root(self):
+        for keys, needs_root in (("/etc/passwd", False), ("/etc/passwd\ninit_file 0", False),
+                                 ("/run/absent", False), ("/run/absent\ninit_file 0", True),
+                                 ("/proc/self/environ", True), ("/proc/self/fd/absent", True),
+                                 ("/tmp/absent", True), ("/home/pi/absent", True)):
+            said = self.convert(int(needs_root or "init_file" in keys), "track_file { f }",
+                                f"track_file f {{\nweight 0\nfile {keys}\n}}")
+            self.assertEqual('user = "root"' in said, needs_root, keys)
+            self.assertEqual("vipgossip-scripts.socket" in said, needs_root, keys)
+            self.assertEqual("does not exist here" in said, keys == "/run/absent", keys)
+
     def test_low_priorities_leave_room_for_a_failure(self):
         said = self.check(0, "pidof nginx", "weight 50")
         self.assertEqual(re.findall(r"(?:priority|weight) = (\S+)", said), ["51", "52", "-50"])

@@ -3,6 +3,7 @@
 
 #include "common/array.h"
 #include "conf/endpoint.h"
+#include "script/script.h"
 #include "text/textfile.h"
 
 #include <errno.h>
@@ -10,6 +11,7 @@
 #include <limits.h>
 #include <net/if.h>
 #include <pwd.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -111,4 +113,30 @@ bool local_lacks_interpreter(const char *path)
 
     return !is_missing(path) && textfile_read(path, 0, magic, sizeof(magic)) == 2 &&
            strcmp(magic, "#!") != 0 && strcmp(magic, "\177E") != 0;
+}
+
+static bool is_in_private_directory(const char *path)
+{
+    char parent[PATH_MAX];
+    struct stat status;
+
+    for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+        (void)snprintf(parent, sizeof(parent), "%.*s/", (int)(slash - path), path);
+        if (stat(parent, &status) == 0 && (status.st_mode & S_IXOTH) == 0)
+            return true;
+    }
+    return script_find_hiding_setting(path) != NULL;
+}
+
+enum local_access local_find_access(const char *path)
+{
+    char target[PATH_MAX];
+    struct stat status;
+
+    if (is_in_private_directory(path))
+        return LOCAL_PRIVATE;
+    if (realpath(path, target) == NULL || stat(target, &status) < 0)
+        return errno == EACCES ? LOCAL_PRIVATE : LOCAL_ABSENT;
+    return (status.st_mode & S_IROTH) == 0 || is_in_private_directory(target) ? LOCAL_PRIVATE
+                                                                              : LOCAL_PUBLIC;
 }

@@ -28,3 +28,12 @@ const char *local_find_program(struct arena *arena, const char *path);
 
 /* Returns true for an executable script that has no #! line. */
 bool local_lacks_interpreter(const char *path);
+
+enum local_access {
+    LOCAL_ABSENT, /* there is no such file, but a check could see it */
+    LOCAL_PUBLIC,
+    LOCAL_PRIVATE, /* by its mode, its directory's mode, or the daemon's unit */
+};
+
+/* Returns whether a check without a `user` could read the file. */
+enum local_access local_find_access(const char *path);

@@ -192,6 +192,7 @@ static struct tracked read_tracked(struct arena *arena, const struct statement *
     } else {
         ret.kind = TRACK_FILE;
         ret.path = find_text(section, "file");
+        ret.init_file = find_last(section, "init_file") != NULL;
         ret.has_old_keyword = strcmp(section->words[0], "vrrp_track_file") == 0;
     }
     return ret;

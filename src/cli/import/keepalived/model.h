@@ -94,6 +94,7 @@ struct tracked {
     int rise;
     int fall;
     bool init_fail;
+    bool init_file;
 };
 
 /* Each member is NULL unless global_defs sets it. */

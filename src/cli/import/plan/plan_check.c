@@ -12,6 +12,8 @@
 #include "keepalived/keyword.h"
 #include "plan/program.h"
 
+#include "script/script.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -198,13 +200,36 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
     ret->exec = equivalent_command(plan, ret->key, name);
 }
 
+/* Returns the user that a track_file's check needs, or NULL. An unreadable file would count as 0.
+ * keepalived creates an init_file with mode 0600. */
+static const char *choose_reader(struct plan *plan, const struct tracked *file)
+{
+    const enum local_access found = local_find_access(file->path);
+
+    if (found == LOCAL_PRIVATE || (found == LOCAL_ABSENT && file->init_file)) {
+        note_add(plan->notes, REVIEW_AT(file->section->place),
+                 "%.200s cannot be read without privileges, so its check runs as root. The file "
+                 "counts as 0 until you run: " SCRIPT_ENABLE,
+                 file->path);
+        return "root";
+    }
+    if (found == LOCAL_ABSENT)
+        note_add(plan->notes, INFO_AT(file->section->place),
+                 "%.200s does not exist here. If only root can read it later, it counts as 0; give "
+                 "its check a `user` in that case.",
+                 file->path);
+    return NULL;
+}
+
 static void convert_file(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
     const char *path = track->definition->path;
 
-    if (path != NULL)
+    if (path != NULL) {
         ret->values = ret->exec =
             plan_concat(plan, LIST("/bin/sh", "-c", FILE_IS_ZERO, "sh", path), NULL);
+        ret->user = choose_reader(plan, track->definition);
+    }
     if (track->weight != 0)
         note_add(
             plan->notes, REVIEW_AT(track->definition->section->place),

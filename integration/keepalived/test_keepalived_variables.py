@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: MIT
 """Lines of docker run and compose files for keepalived, with the name of our image in them."""
+import re
 import subprocess
 import sys
 
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import container, earlier, parity, timing
+from lab import container, earlier, parity, paths, timing
 
 VIP = "10.77.0.100"
 COMPOSE = {
@@ -278,3 +279,19 @@ def test_a_mounted_keepalived_conf_is_named_with_the_command_that_converts_it(ru
                KEEPALIVED_CONF=str(file))
     node.assert_exit(2)
     assert f"vipgossip import {file}" in node.log_text()
+
+
+@pytest.mark.parametrize("variables, ignored", [
+    ({"CHECK_PORT": "invalid", "NOTIFY": "/bin/true", "PASSWORD": "wh1sper"},
+     ["CHECK_PORT", "NOTIFY", "PASSWORD"]),
+    ({"VIRTUAL_IPS": "10.77.0.101", "NOTIFY": "/bin/true"}, ["VIRTUAL_IPS"]),
+    ({"NOTIFY": ""}, [])])
+def test_each_variable_that_our_own_address_leaves_unused_gets_a_warning(variables, ignored):
+    done = subprocess.run(
+        [paths.DAEMON, "-t"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+        timeout=20, check=True,
+        env={"VIPGOSSIP_VIRTUAL_IPS": VIP, "VIPGOSSIP_PEERS": "10.77.0.1,10.77.0.2",
+             "VIPGOSSIP_KEY": lab_cluster.keygen(),
+             **{f"KEEPALIVED_{name}": text for name, text in variables.items()}})
+    assert re.findall(r"KEEPALIVED_(\w+) is ignored", done.stdout) == ignored
+    assert "wh1sper" not in done.stdout

@@ -397,7 +397,7 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
     char ignored[512];
     if (conf_environment_ignored(file, ignored, sizeof(ignored)))
         note(arg, ignored);
-    if (file == NULL && conf_keepalived_is_set())
+    if (file == NULL)
         conf_keepalived_notes(note, arg);
     for (size_t i = 0; file == NULL && i < ARRAY_SIZE(variables); i++) {
         if (!is_unused(&variables[i]))

@@ -389,6 +389,19 @@ static const char *why_not_needed(const struct image_variable *all,
     return one->row->why;
 }
 
+/* Returns the variable that is used instead of this one, or NULL. */
+static const char *find_override(const struct image_variable *one)
+{
+    static const char *const names[IMAGE_ROLES] = {[IMAGE_PEERS] = "VIPGOSSIP_PEERS",
+                                                   [IMAGE_ADDRESSES] = "VIPGOSSIP_VIRTUAL_IPS",
+                                                   [IMAGE_PRIORITY] = "VIPGOSSIP_PRIORITY"};
+    const char *name = names[one->row->role];
+
+    if (getenv("VIPGOSSIP_CONFIG") != NULL)
+        return "VIPGOSSIP_CONFIG";
+    return name != NULL && getenv(name) != NULL ? name : NULL;
+}
+
 static void note_variable(const struct image_variable *all, const struct image_variable *one,
                           conf_noter *note, void *arg)
 {
@@ -401,6 +414,15 @@ static void note_variable(const struct image_variable *all, const struct image_v
     else if (one->row->replacement != NULL)
         (void)snprintf(text, sizeof(text), "%s is ignored: its equivalent is %s", one->name,
                        one->row->replacement);
+    else if (find_override(one) != NULL)
+        (void)snprintf(text, sizeof(text), "%s is ignored: %s takes precedence", one->name,
+                       find_override(one));
+    else if (!conf_keepalived_is_set())
+        (void)snprintf(
+            text, sizeof(text),
+            "%s is ignored: keepalived's variables apply only if one of them, such as " IMAGE_PREFIX
+            "VIRTUAL_IPS, lists the VIPs or the peers",
+            one->name);
     else if (why_not_needed(all, one) != NULL)
         (void)snprintf(text, sizeof(text), "%s is not needed: %s", one->name,
                        why_not_needed(all, one));
@@ -435,12 +457,8 @@ static void note_file(conf_noter *note, void *arg)
     note(arg, text);
 }
 
-void conf_keepalived_notes(conf_noter *note, void *arg)
+static void note_effects(const struct image_variable *all, conf_noter *note, void *arg)
 {
-    struct image_variable *all = read_variables();
-
-    for (const struct image_variable *one = all; one != NULL; one = one->next)
-        note_variable(all, one, note, arg);
     keepalived_notify_notes(all, note, arg);
     keepalived_check_notes(all, note, arg);
     if (image_router_id(all) != 0 && getenv("VIPGOSSIP_PORT") == NULL)
@@ -450,5 +468,15 @@ void conf_keepalived_notes(conf_noter *note, void *arg)
                   "text; for a secret key, run 'vipgossip keygen' once and set VIPGOSSIP_KEY to "
                   "its output on every node");
     note_file(note, arg);
+}
+
+void conf_keepalived_notes(conf_noter *note, void *arg)
+{
+    struct image_variable *all = read_variables();
+
+    for (const struct image_variable *one = all; one != NULL; one = one->next)
+        note_variable(all, one, note, arg);
+    if (conf_keepalived_is_set())
+        note_effects(all, note, arg);
     free_variables(all);
 }

@@ -23,4 +23,5 @@ bool conf_keepalived_has_password(void);
 void conf_keepalived_wipe_password(void);
 /* Returns the path of an existing keepalived.conf or its template, or NULL. */
 const char *conf_keepalived_file(void);
+/* Reports each variable that is not used, or not as its name suggests. */
 void conf_keepalived_notes(conf_noter *note, void *arg);

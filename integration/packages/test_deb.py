@@ -209,6 +209,22 @@ def test_upgrade_runs_the_stop_script_as_root_only_with_the_socket_enabled(three
     assert stops.read_text().split() == ["vipgossip", "root", "root"]
 
 
+def test_an_enabled_socket_runs_before_the_daemon_after_a_reinstallation(three, packages):
+    calls = three.root / "var/lib/vipgossip/calls"
+    three.cluster.config["vip"]["web"]["notify"] = {"any": {
+        "exec": ["/bin/sh", "-c", "id -un >>/var/lib/vipgossip/calls"], "user": "root"}}
+    install_and_start(three, packages[0])
+    for order, state, user in (("enable", "active", "root"), ("disable", "inactive", "vipgossip")):
+        three.run(order, "--now", "vipgossip-scripts.socket")
+        apt(three, "remove", "vipgossip")
+        calls.unlink()
+        install(three, packages[0])
+        assert three.run("is-active", "vipgossip-scripts.socket").strip() == state
+        three.cluster.wait_holder("n1")
+        three.cluster.wait_until(lambda: calls.exists() and calls.read_text(), "the script has run")
+        assert set(calls.read_text().split()) == {user}
+
+
 def test_upgrade_to_a_version_that_refuses_the_file_leaves_the_former_one_running(three, packages):
     install_and_start(three, packages[0])
     moved, pid = moves(three.cluster), three.show("MainPID")

@@ -3,6 +3,7 @@
 and the builds from source. Run by `scripts/test --long ansible`."""
 import contextlib
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -134,6 +135,17 @@ def controller(request, tmp_path):
     one = ansible.Controller(request.param, tmp_path)
     yield one
     one.close()
+
+
+@pytest.mark.parametrize("keys", [{}, {"user": "root"}])
+def test_a_user_without_the_scripts_socket_gets_the_command(controller, keys):
+    if os.path.exists("/run/vipgossip-scripts.sock"):
+        pytest.skip("the scripts' socket is enabled on this machine")
+    done = controller.run_tasks("scripts", {
+        "vipgossip_vips": [{"name": "web", "address": "10.0.0.9"}],
+        "vipgossip_checks": [{"name": "db", "exec": ["/bin/echo", " user = "], **keys}]})
+    assert done.returncode == 0 and "changed=0" in done.stdout, done.stdout
+    assert ("systemctl enable --now vipgossip-scripts.socket" in done.stdout) == bool(keys)
 
 
 def test_key_from_a_vault_needs_no_file(controller):

@@ -27,6 +27,9 @@
 - name: Configure
   ansible.builtin.include_tasks: configure.yml
 
+- name: Check that scripts can run as their user
+  ansible.builtin.include_tasks: scripts.yml
+
 - name: Run the daemon
   ansible.builtin.include_tasks: service.yml
 

@@ -5,6 +5,8 @@ import json
 import os
 import shutil
 import signal
+import socket
+import subprocess
 import threading
 import time
 
@@ -320,6 +322,22 @@ def test_the_example_has_a_cloud_api_move_the_address(make_cluster, api):
     assert path == "/v1/addresses/10.77.0.100"
     assert headers["Authorization"] == "Bearer secret"
     assert json.loads(cloud.bodies[-1]) == {"node": "n1"}
+
+
+@pytest.mark.parametrize("timeout_s", [4, 10])
+@timing.sensitive()
+def test_the_example_gives_up_on_a_hanging_api_before_it_is_killed(tmp_path, timeout_s):
+    (tmp_path / "token").write_text("secret\n")
+    with socket.create_server(("127.0.0.1", 0)) as hanging:
+        done = subprocess.run(
+            [example("move-address"), f"http://127.0.0.1:{hanging.getsockname()[1]}",
+             tmp_path / "token"], capture_output=True, text=True, timeout=timeout_s, check=False,
+            env={"PATH": os.defpath, "HOOK_TIMEOUT_MS": str(timeout_s * 1000),
+                 "VIPGOSSIP_EVENT": "holding", "VIPGOSSIP_NODE": "n1",
+                 "VIPGOSSIP_ADDRESSES": "10.77.0.100 10.77.0.101 10.77.0.102"})
+    assert (done.returncode, done.stdout, done.stderr) == (
+        75, "found=unknown cannot confirm that 10.77.0.100 is assigned to n1: GET: status 000\n",
+        "")
 
 
 class Cloud:

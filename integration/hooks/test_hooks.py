@@ -340,6 +340,37 @@ def test_the_example_gives_up_on_a_hanging_api_before_it_is_killed(tmp_path, tim
         "")
 
 
+@timing.sensitive()
+def test_the_example_completes_a_slow_move_in_its_second_call(tmp_path):
+    """A stand-in for curl refuses an assigned address. Only undoing the move would be quick."""
+    (tmp_path / "token").write_text("secret\n")
+    (tmp_path / "owner").write_text('{"node": "dead"}')
+    (tmp_path / "curl").write_text("""#!/bin/sh
+        cat >/dev/null
+        for word; do
+            case $option in
+            --max-time) limit=$word ;; --output) body=$word ;;
+            --request) method=$word ;; --data) data=$word ;;
+            esac
+            option=$word
+        done
+        case $method$data in GET | *dead*) ;; *) timeout "$limit" sleep 1.2 || exec echo 000 ;; esac
+        case $method in
+        GET) cp owner "$body" ;;
+        DELETE) : >owner ;;
+        PUT) [ -s owner ] && exec echo 409; echo "$data" >owner ;;
+        esac
+        echo 200""")
+    (tmp_path / "curl").chmod(0o755)
+    codes = [subprocess.run(
+        [example("move-address"), "api", "token", "no-socket"], cwd=tmp_path, timeout=10,
+        check=False, env={"PATH": f"{tmp_path}:{os.defpath}", "HOOK_TIMEOUT_MS": "4000",
+                          "VIPGOSSIP_EVENT": "holding", "VIPGOSSIP_NODE": "n1",
+                          "VIPGOSSIP_ADDRESSES": "10.77.0.100"}).returncode for _ in range(2)]
+    assert codes == [75, 76]
+    assert json.loads((tmp_path / "owner").read_text()) == {"node": "n1"}
+
+
 class Cloud:
     """An API that says where an address is, changed by PUT with If-Match. One for all hosts, at
     port 9100 of each. What `hold` names is answered only when `go` is set."""

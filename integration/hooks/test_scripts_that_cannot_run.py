@@ -160,6 +160,25 @@ def test_a_script_runs_as_asked_after_the_printed_fix(host, setup, command, user
     assert host.sh("cat /run/ran").split() == [user or "vipgossip"]
 
 
+@pytest.mark.parametrize("setup, path", [("chmod 700 /home/pi", "/home/pi/s"),
+                                         ("chown pi /srv/s; chmod 700 /srv/s", "/srv/s")])
+def test_the_fix_for_a_notify_script_keeps_it_working_as_a_check(host, setup, path):
+    host.configure(notify([path], "root"), f'check "c" {{ {keys([path], "pi")} rise = 1 }}')
+    host.sh(setup)
+    host.enable_socket()
+    host.sh(re.search(r"Fix: Run '(.*?)'", host.refusal()).group(1))
+    host.start()
+    assert set(host.sh("cat /run/ran").split()) == {"pi", "root"}
+
+
+def test_the_daemon_can_read_its_private_configuration_after_the_fix(host):
+    host.configure(notify(["/srv/s"], "root"))
+    host.sh(f"chown vipgossip {CONF}; chmod 600 {CONF}")
+    host.enable_socket()
+    host.sh(re.search(r"Fix: Run '(.*?)'", host.refusal()).group(1))
+    assert host.sh(f"stat -c %U:%G:%a {CONF}") == "root:vipgossip:640\n"
+
+
 def test_a_copy_is_as_private_as_its_script_and_replaces_no_other(host):
     host.sh(f"chmod 700 /home/pi; install -D /srv/s /home/pi/bin/s; cp /srv/s '{ODD}'")
     host.configure("".join(notify(["/bin/sh", path], "root")
@@ -263,6 +282,7 @@ def test_the_warning_outlives_the_checker_and_ends_with_a_reload(host):
     status = host.status()
     assert (status["status"], status["problem_codes"]) == ("warning", ["notify_not_run"] * 2)
     assert host.cluster.holders() == {"n1"}
+    assert "reload" not in host.doctor()["remedy"], "a reload does not repeat the call"
     host.sh("vipgossip reload")
     assert host.status()["status"] == "ok"
 

@@ -40,6 +40,55 @@ static struct word quote(const char *text)
     return ret;
 }
 
+/* --- who else needs the file --- */
+
+/* The groups of the users other than root that the configuration runs a file as. */
+struct runners {
+    gid_t gid; /* of one of them, or else root's */
+    bool are_several;
+};
+
+static void add_runner(const struct doctor *doctor, const char *user, struct runners *runners)
+{
+    struct passwd checker;
+    const struct passwd *entry = NULL;
+
+    if (user[0] != '\0')
+        entry = getpwnam(user);
+    else if (doctor_checker_user(doctor, &checker))
+        entry = &checker;
+    if (entry == NULL || entry->pw_uid == 0)
+        return;
+    if (runners->gid == 0)
+        runners->gid = entry->pw_gid;
+    runners->are_several |= runners->gid != entry->pw_gid;
+}
+
+static bool has_word(const struct conf *conf, const struct conf_words *command, const char *word)
+{
+    for (unsigned i = 0; i < command->count; i++)
+        if (strcmp(conf_word(conf, command, i), word) == 0)
+            return true;
+    return false;
+}
+
+/* One script may be both a check and a notify script. A fix for one must not break the other. */
+static struct runners find_runners(const struct doctor *doctor, const struct runnable *verdict)
+{
+    const struct conf *conf = &doctor->conf;
+    struct runners ret = {.gid = verdict->gid};
+
+    for (unsigned i = 0; i < conf->check_count; i++)
+        if (has_word(conf, &conf->checks[i].target, verdict->file))
+            add_runner(doctor, conf_word(conf, &conf->checks[i].user, 0), &ret);
+    for (unsigned i = 0; i < conf->notify_count; i++)
+        if (has_word(conf, &conf->notifies[i].exec, verdict->file))
+            add_runner(doctor, conf_word(conf, &conf->notifies[i].user, 0), &ret);
+    if (has_word(conf, &conf->hook, verdict->file))
+        add_runner(doctor, "", &ret);
+    return ret;
+}
+
 /* --- copying a program --- */
 
 /* Turns /home/pi/role.sh into COPIES/home-pi/role.sh, so that the copy keeps its name and does not
@@ -54,20 +103,32 @@ static struct word name_copy(const char *path)
     return ret;
 }
 
-/* A script may contain a password, so its copy is public only if the script is. */
-static struct advice_text choose_permissions(const struct runnable *verdict)
+static bool is_public(const char *path)
 {
     char name[] = "";
     char why[DOCTOR_WHY_MAX];
     const struct passwd anyone = {.pw_name = name, .pw_uid = (uid_t)-1, .pw_gid = (gid_t)-1};
     struct stat status;
 
-    if (stat(verdict->file, &status) == 0 && (status.st_mode & S_IROTH) != 0 &&
-        !doctor_is_closed(verdict->file, &anyone, why))
+    return stat(path, &status) == 0 && (status.st_mode & S_IROTH) != 0 &&
+           !doctor_is_closed(path, &anyone, why);
+}
+
+/* A script may contain a password, so its copy is public only if the script is. */
+static struct advice_text choose_permissions(const char *path, gid_t gid)
+{
+    if (is_public(path))
         return advice_format("-m 755");
-    const struct group *group = getgrgid(verdict->gid);
+    const struct group *group = getgrgid(gid);
     return group != NULL ? advice_format("-m 750 -g %s", quote(group->gr_name).text)
-                         : advice_format("-m 750 -g %u", (unsigned)verdict->gid);
+                         : advice_format("-m 750 -g %u", (unsigned)gid);
+}
+
+/* A reload would end the warning about a notify script, but not repeat its call. */
+static struct advice_text advise_applying(const struct snapshot *status)
+{
+    return status->notify_faults_count > 0 ? advice_restart(status, ADVICE_HERE)
+                                           : advice_apply(status, ADVICE_HERE);
 }
 
 /* Returns whether the configuration has the path as a whole string, which sed can replace. */
@@ -85,10 +146,17 @@ static void advise_copy(const struct doctor *doctor, const struct runnable *verd
 {
     const struct word from = quote(verdict->file);
     const struct word to = quote(name_copy(verdict->file).text);
+    const struct runners runners = find_runners(doctor, verdict);
     char text[sizeof(line->remedy)] = "";
 
+    if (runners.are_several && !is_public(verdict->file)) {
+        doctor_remedy(
+            line, "Give each user that runs %s a copy in " COPIES ", and configure those copies",
+            verdict->file);
+        return;
+    }
     (void)buffer_append(text, sizeof(text), "Run 'install %s -D %s %s",
-                        choose_permissions(verdict).text, from.text, to.text);
+                        choose_permissions(verdict->file, runners.gid).text, from.text, to.text);
     if (is_replaceable(doctor, verdict->file))
         (void)buffer_append(
             text, sizeof(text),
@@ -97,8 +165,7 @@ static void advise_copy(const struct doctor *doctor, const struct runnable *verd
     else
         (void)buffer_append(text, sizeof(text), "', and configure that copy");
     if (doctor->status->is_known)
-        (void)buffer_append(text, sizeof(text), ", then %s",
-                            advice_apply(doctor->status, ADVICE_HERE).text);
+        (void)buffer_append(text, sizeof(text), ", then %s", advise_applying(doctor->status).text);
     doctor_remedy(line, "%s. If the program needs files beside it, copy them too", text);
 }
 
@@ -126,15 +193,30 @@ static void advise_other_place(const struct doctor *doctor, const struct runnabl
 static bool advise_protection(const char *path, uid_t trusted, struct doctor_line *line)
 {
     const struct word word = quote(path);
+    const struct passwd *own = getpwnam(CONF_USER);
     struct stat status;
 
     if (lstat(path, &status) < 0 || !(S_ISREG(status.st_mode) || strcmp(path, OWN_DIRECTORY) == 0))
         return false;
     if (status.st_uid == 0 || status.st_uid == trusted)
         doctor_remedy(line, "Run 'chmod go-w %s'", word.text);
+    else if (own != NULL && status.st_uid == own->pw_uid) /* the daemon must keep its access */
+        doctor_remedy(line, "Run 'chown root:" CONF_USER " %s && chmod g+rX,go-w %s'", word.text,
+                      word.text);
     else
         doctor_remedy(line, "Run 'chown root %s && chmod go-w %s'", word.text, word.text);
     return true;
+}
+
+/* Could another user of the file lose access if root became its owner? */
+static bool needs_its_owner(const struct doctor *doctor, const struct runnable *verdict)
+{
+    const mode_t open_to_all = S_IROTH | S_IXOTH;
+    struct stat status;
+
+    return stat(verdict->file, &status) == 0 && status.st_uid != 0 &&
+           status.st_uid != verdict->uid && (status.st_mode & open_to_all) != open_to_all &&
+           find_runners(doctor, verdict).gid != 0;
 }
 
 static void advise_for_missing(const struct runnable *verdict, struct doctor_line *line)
@@ -182,7 +264,8 @@ void runnable_remedy_add(const struct doctor *doctor, const struct runnable *ver
         advise_other_place(doctor, verdict, line);
         break;
     case RUNNABLE_EXPOSED:
-        if (!advise_protection(verdict->exposed, verdict->uid, line))
+        if (needs_its_owner(doctor, verdict) ||
+            !advise_protection(verdict->exposed, verdict->uid, line))
             advise_other_place(doctor, verdict, line);
         break;
     case RUNNABLE_CONF_EXPOSED:

@@ -205,6 +205,7 @@ def test_a_copy_is_as_private_as_its_script_and_replaces_no_other(host):
     ("", ["/usr/bin/flock", "-n", "/run/lock", "/srv/s"], "root"),
     ("", ["/bin/sh", "-c", "[ -x /absent ] && /absent; /srv/s"], "root"),
     ("", ["/bin/sh", "-c", "/absent || /srv/s"], None),
+    ("", ["/bin/sh", "-c", "/absent 2>/dev/null; /srv/s"], None),
 ])
 def test_a_script_that_runs_is_not_reported(host, setup, command, user):
     host.configure(notify(command, user))
@@ -223,9 +224,9 @@ def test_doctor_reports_checks_notify_scripts_and_the_hook_at_once(host):
     assert line["result"] == "fail" and ENABLE in line["remedy"]
     assert line["detail"].split("; ") == [
         "check c: absent is missing or not a program",
+        "hook: /absent is missing or not a program",
         "notify of VIP web: /home/pi/s may not run as root, because another user can change "
         "/home/pi",
-        "hook: /absent is missing or not a program",
         "notify of VIP web: /home/pi/s would run without privileges, not as root, because "
         "vipgossip-scripts.socket is off"]
 

@@ -17,11 +17,17 @@ struct report {
     bool wants_failures; /* or else the lesser findings */
 };
 
-static enum doctor_result rate_obstacle(const struct doctor *doctor,
-                                        enum runnable_obstacle obstacle)
+static enum doctor_result rate_obstacle(const struct doctor *doctor, const struct runnable *verdict)
 {
+    const enum runnable_obstacle obstacle = verdict->obstacle;
+    const bool is_refusal = obstacle == RUNNABLE_NO_USER || obstacle == RUNNABLE_EXPOSED ||
+                            obstacle == RUNNABLE_CONF_EXPOSED;
+
     if (obstacle == RUNNABLE_UNKNOWN)
         return DOCTOR_SKIP;
+    /* Until the socket is enabled, the program may work without its user. */
+    if (is_refusal && verdict->lacks_socket)
+        return DOCTOR_WARN;
     /* A running daemon may have been started without the unit. */
     return obstacle == RUNNABLE_OUT_OF_REACH && doctor->status->is_known ? DOCTOR_WARN
                                                                          : DOCTOR_FAIL;
@@ -90,7 +96,8 @@ static void say_no_socket(const struct report *report, const char *subject, cons
         doctor_remedy(report->line, "Remove `user`, which has no effect in a container");
     else
         doctor_remedy(report->line,
-                      "%s '" SCRIPT_ENABLE "', or remove `user` if the program needs no privileges",
+                      "%s '" SCRIPT_ENABLE
+                      "' after any other fix, or remove `user` if the program needs no privileges",
                       doctor_has_systemd(report->doctor) ? "Run" : "On a systemd host, run");
 }
 
@@ -106,8 +113,8 @@ static void say_command(const struct report *report, const char *subject,
     if (arguments[0] == NULL || arguments[0][0] != '/')
         return;
     runnable_judge(doctor, arguments, user, &verdict);
-    if (verdict.obstacle != RUNNABLE_YES && say(report, rate_obstacle(doctor, verdict.obstacle),
-                                                subject, describe_obstacle(&verdict, user).text))
+    if (verdict.obstacle != RUNNABLE_YES && say(report, rate_obstacle(doctor, &verdict), subject,
+                                                describe_obstacle(&verdict, user).text))
         runnable_remedy_add(doctor, &verdict, report->line);
     if (verdict.lacks_socket)
         say_no_socket(report, subject, executed_guess_script(arguments).name, user);

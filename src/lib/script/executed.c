@@ -190,7 +190,7 @@ static const char *parse_command(const char *text, const char *const *parameters
 /* Returns whether an inline shell script may work without its first command. */
 static bool has_alternative(const char *text)
 {
-    return matches("*([ \t])if *", text) ||
+    return matches("*([ \t])if *", text) || matches("*[;\n]*[! \t\n;]*", text) ||
            (matches("*||*", text) && !matches("*|| exit [1-9]", text));
 }
 

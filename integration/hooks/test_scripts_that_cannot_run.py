@@ -317,3 +317,15 @@ def test_in_a_container_root_cannot_run_another_users_private_script(host):
     host.configure(notify(["/srv/s"]) + notify(["/home/pi/s"]))
     assert host.doctor("container=docker")["detail"] == (
         "notify of VIP web: vipgossipd cannot run /home/pi/s: permission denied for user root")
+
+
+@pytest.mark.parametrize("owner, needs_root", [("root:vipgossip", False), ("vipgossip:pi", False),
+                                               ("root:pi", True)])
+def test_import_needs_no_root_for_a_track_file_of_the_daemons_user(host, owner, needs_root):
+    (host.root / "srv/keepalived.conf").write_text(
+        "track_file f {\nfile /srv/f\nweight 0\n}\nvrrp_instance web {\ninterface eth0\n"
+        "virtual_router_id 1\nvirtual_ipaddress {\n10.77.0.100\n}\ntrack_file {\nf\n}\n}\n")
+    said = host.sh(f"echo 0 >/srv/f; chown {owner} /srv/f; chmod 640 /srv/f; "
+                   "vipgossip import /srv/keepalived.conf", check=False)
+    assert '"/srv/f"' in said
+    assert ('user = "root"' in said) == needs_root

@@ -15,6 +15,7 @@
 #include "host/proxy.h"
 #include "host/sender.h"
 #include "host/vrrp.h"
+#include "shared/file_mode.h"
 #include "status/advice.h"
 #include "status/problems.h"
 
@@ -209,9 +210,8 @@ bool doctor_unit_user(const struct doctor *doctor, struct passwd *ret);
 /* Looks up the user of the programs that have no `user`: the unit's, or the one to which a daemon
  * that root starts switches. Returns false if that user's rights are not known. */
 bool doctor_checker_user(const struct doctor *doctor, struct passwd *ret);
-/* Returns whether the file's mode grants the user `bit`: 4 to read, 2 to write, 1 to execute. */
-bool doctor_mode_allows(const struct stat *status, const struct passwd *user, unsigned bit);
-/* Returns true only if neither the mode, nor another group of the user, nor an ACL may grant it. */
+/* Returns true only if neither the mode, nor another group of the user, nor an ACL may grant `bit`:
+ * R_OK, W_OK or X_OK. */
 bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit);
 /* Describes in `why` the directory or unit setting that hides `path` from the daemon, and returns
  * `why`. Returns NULL if the path is visible. */

@@ -125,15 +125,6 @@ bool doctor_is_hidden_by_unit(const struct doctor *doctor, const char *path,
 
 /* --- permissions --- */
 
-bool doctor_mode_allows(const struct stat *status, const struct passwd *user, unsigned bit)
-{
-    if (status->st_uid == user->pw_uid)
-        return (status->st_mode & (bit << 6)) != 0;
-    if (status->st_gid == user->pw_gid)
-        return (status->st_mode & (bit << 3)) != 0;
-    return (status->st_mode & bit) != 0;
-}
-
 static bool may_be_member(const struct passwd *user, gid_t group)
 {
     gid_t groups[GROUPS_MAX];
@@ -151,7 +142,7 @@ bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit)
 {
     struct stat status;
 
-    if (stat(path, &status) < 0 || doctor_mode_allows(&status, user, bit))
+    if (stat(path, &status) < 0 || file_mode_allows(&status, user, bit))
         return false;
     /* With an ACL, the group bits are the most that any of its entries grants. */
     return (status.st_mode & (bit << 3)) == 0 ||

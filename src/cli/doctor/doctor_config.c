@@ -36,7 +36,7 @@ static void check_unit_can_read(const struct doctor *doctor, const char *path,
     struct stat status;
 
     if (path[0] == '\0' || stat(path, &status) < 0 || !doctor_unit_user(doctor, &user) ||
-        doctor_mode_allows(&status, &user, 4) ||
+        file_mode_allows(&status, &user, 4) ||
         (!doctor->status->is_known && is_made_readable(path, &status)))
         return;
     doctor_say(line, doctor->status->is_known ? DOCTOR_WARN : DOCTOR_FAIL,
@@ -325,7 +325,7 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
         doctor_remedy(line,
                       "Set state_dir to a directory, or move that file away if nothing needs it");
     } else if (strcmp(path, CONF_STATE_DIR) != 0 && /* systemd chowns the default directory */
-               doctor_unit_user(doctor, &user) && !doctor_mode_allows(&status, &user, 2)) {
+               doctor_unit_user(doctor, &user) && !file_mode_allows(&status, &user, 2)) {
         doctor_say(line, DOCTOR_WARN,
                    "%s is not writable by the user of vipgossipd.service, so a drain would not "
                    "survive a restart",

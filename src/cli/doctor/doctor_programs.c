@@ -76,7 +76,7 @@ static void check_socket(const struct doctor *doctor, const char *subject, const
         else
             doctor_remedy(line, "Move the socket below /run");
     } else if (!doctor->status->is_known && doctor_unit_user(doctor, &user) &&
-               !doctor_mode_allows(&status, &user, 2) && !group_grants_access(&status)) {
+               !file_mode_allows(&status, &user, 2) && !group_grants_access(&status)) {
         say_denied(doctor, subject, path, line);
     }
 }
@@ -93,7 +93,7 @@ static void check_certificate(const struct doctor *doctor, const char *subject, 
     const char *why =
         stat(path, &status) < 0 ? strerror(errno) : doctor_why_hidden(doctor, path, text);
 
-    if (why == NULL && doctor_unit_user(doctor, &user) && !doctor_mode_allows(&status, &user, 4))
+    if (why == NULL && doctor_unit_user(doctor, &user) && !file_mode_allows(&status, &user, 4))
         why = "permission denied for user " DOCTOR_UNIT_USER;
     if (why == NULL)
         return;

@@ -4,6 +4,7 @@
 #include "common/array.h"
 #include "conf/endpoint.h"
 #include "script/script.h"
+#include "shared/file_mode.h"
 #include "text/textfile.h"
 
 #include <errno.h>
@@ -115,17 +116,12 @@ bool local_lacks_interpreter(const char *path)
            strcmp(magic, "#!") != 0 && strcmp(magic, "\177E") != 0;
 }
 
-/* Has the daemon's user this permission? `others_bit` is S_IROTH or S_IXOTH. */
-static bool is_permitted(const struct stat *status, mode_t others_bit)
+/* Returns whether the daemon's user has the permission. That user may not exist yet. */
+static bool is_permitted(const struct stat *status, unsigned bit)
 {
     const struct passwd *own = getpwnam(CONF_USER);
-    mode_t bit = others_bit;
 
-    if (own != NULL && status->st_uid == own->pw_uid)
-        bit *= S_IXUSR;
-    else if (own != NULL && status->st_gid == own->pw_gid)
-        bit *= S_IXGRP;
-    return (status->st_mode & bit) != 0;
+    return own != NULL ? file_mode_allows(status, own, bit) : (status->st_mode & bit) != 0;
 }
 
 static bool is_in_private_directory(const char *path)
@@ -135,7 +131,7 @@ static bool is_in_private_directory(const char *path)
 
     for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
         (void)snprintf(parent, sizeof(parent), "%.*s/", (int)(slash - path), path);
-        if (stat(parent, &status) == 0 && !is_permitted(&status, S_IXOTH))
+        if (stat(parent, &status) == 0 && !is_permitted(&status, X_OK))
             return true;
     }
     return script_find_hiding_setting(path) != NULL;
@@ -150,6 +146,6 @@ enum local_access local_find_access(const char *path)
         return LOCAL_PRIVATE;
     if (realpath(path, target) == NULL || stat(target, &status) < 0)
         return errno == EACCES ? LOCAL_PRIVATE : LOCAL_ABSENT;
-    return !is_permitted(&status, S_IROTH) || is_in_private_directory(target) ? LOCAL_PRIVATE
-                                                                              : LOCAL_PUBLIC;
+    return !is_permitted(&status, R_OK) || is_in_private_directory(target) ? LOCAL_PRIVATE
+                                                                           : LOCAL_PUBLIC;
 }

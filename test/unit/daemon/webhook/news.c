@@ -378,6 +378,20 @@ static void test_a_second_node_repeats_the_loss_of_a_standby_once(void **state)
     EXPECT(900, "n2: VIP web is still unprotected, but served by n1\n");
 }
 
+static void test_the_causes_of_a_repeated_try_are_not_posted(void **state)
+{
+    (void)state;
+    world.web.cause = 1;
+    set_web(N1, CONDITION_DOWN);
+    EXPECT(9, "n1: VIP web is down\n");
+    world.web.cause = 2;
+    world.web.is_cause_routine = 1;
+    EXPECT(60, "");
+    world.web.cause = 3;
+    world.web.is_cause_routine = 0;
+    EXPECT(30, "n1: VIP web is still down\n");
+}
+
 static void test_an_outage_is_told_again_when_its_cause_changes_for_good(void **state)
 {
     (void)state;
@@ -622,6 +636,7 @@ int main(void)
         cmocka_unit_test_setup(test_a_holder_that_keeps_crashing_is_told_only_as_its_vip, set_up),
         cmocka_unit_test_setup(test_a_port_that_flaps_is_summarized, set_up),
         cmocka_unit_test_setup(test_a_second_node_repeats_the_loss_of_a_standby_once, set_up),
+        cmocka_unit_test_setup(test_the_causes_of_a_repeated_try_are_not_posted, set_up),
         cmocka_unit_test_setup(test_an_outage_is_told_again_when_its_cause_changes_for_good,
                                set_up),
         cmocka_unit_test_setup(test_a_check_that_flaps_on_a_standby_is_summarized, set_up),

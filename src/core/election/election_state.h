@@ -45,7 +45,7 @@ struct recovery {
     struct mono starts_until;  /* that holder's service gets until then to start */
     struct mono turn;          /* when the try begins, or MONO_NEVER */
     uint64_t checks;           /* bitmask of the checks that are being tried */
-    uint64_t failed_nodes;     /* bitmask of the nodes with such a failure in this outage */
+    uint64_t failed_nodes;     /* bitmask of the nodes whose check has failed in this outage */
     struct round round;
 };
 

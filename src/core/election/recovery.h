@@ -12,8 +12,8 @@ void recovery_reload(struct core *core, const struct core_reload *reload);
  * the try for one of them must not put the others at risk [SPEC R166]. */
 enum vip_ready recovery_readiness(const struct core *core, uint8_t vip);
 
-/* Must an outage still count as such, because the holder may be only trying? Its record does not
- * show that. The VIP must have a healthy holder. `unserved_since` is MONO_NEVER without an outage.
+/* Returns true if the holder may be healthy only because it is trying, so that the outage has not
+ * ended yet. The VIP must have a healthy holder. `unserved_since` is MONO_NEVER without an outage.
  */
 bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, struct mono unserved_since,
                              struct mono now);

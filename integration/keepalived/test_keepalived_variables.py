@@ -294,4 +294,5 @@ def test_each_variable_that_our_own_address_leaves_unused_gets_a_warning(variabl
              "VIPGOSSIP_KEY": lab_cluster.keygen(),
              **{f"KEEPALIVED_{name}": text for name, text in variables.items()}})
     assert re.findall(r"KEEPALIVED_(\w+) is ignored", done.stdout) == ignored
+    assert ("Keep it" in done.stdout) == ("VIRTUAL_IPS" in variables)
     assert "wh1sper" not in done.stdout

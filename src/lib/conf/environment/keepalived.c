@@ -94,16 +94,18 @@ static struct image_variable *read_variables(void)
     return ret;
 }
 
+static bool enables_the_others(enum image_role role)
+{
+    return role == IMAGE_PEERS || role == IMAGE_SOURCE || role == IMAGE_ADDRESSES;
+}
+
 bool conf_keepalived_is_set(void)
 {
     if (getenv("VIPGOSSIP_CONFIG") != NULL)
         return false;
-    for (char *const *entry = environ; entry != NULL && *entry != NULL; entry++) {
-        const enum image_role role = image_find(*entry, name_length(*entry))->role;
-
-        if (role == IMAGE_PEERS || role == IMAGE_SOURCE || role == IMAGE_ADDRESSES)
+    for (char *const *entry = environ; entry != NULL && *entry != NULL; entry++)
+        if (enables_the_others(image_find(*entry, name_length(*entry))->role))
             return true;
-    }
     return false;
 }
 
@@ -415,8 +417,12 @@ static void note_variable(const struct image_variable *all, const struct image_v
         (void)snprintf(text, sizeof(text), "%s is ignored: its equivalent is %s", one->name,
                        one->row->replacement);
     else if (find_override(one) != NULL)
-        (void)snprintf(text, sizeof(text), "%s is ignored: %s takes precedence", one->name,
-                       find_override(one));
+        (void)snprintf(text, sizeof(text), "%s is ignored: %s takes precedence%s", one->name,
+                       find_override(one),
+                       conf_keepalived_is_set() && enables_the_others(one->row->role)
+                           ? ". Keep it all the same, because it enables keepalived's other "
+                             "variables and defaults"
+                           : "");
     else if (!conf_keepalived_is_set())
         (void)snprintf(
             text, sizeof(text),

@@ -141,6 +141,8 @@ def host(make_cluster):
     ("chmod 644 /srv/s", ["/usr/bin/env", "/srv/s"], "root", "/srv/s is not executable"),
     ("chmod 700 /srv/s", ["/srv/s"], "pi", "permission denied for user pi"),
     ("chmod 711 /srv/s", ["/srv/s"], None, "permission denied for user vipgossip"),
+    ("chmod 600 /srv/s", ["/srv/s"], None, "permission denied for user vipgossip"),
+    ("chmod 640 /srv/s", ["/srv/s"], "pi", "permission denied for user pi"),
     ("chmod 700 /srv", ["/bin/sh", "/srv/s"], None, "/srv is not accessible to user vipgossip"),
     ("mount -o remount,bind,noexec /srv", ["/srv/s"], "root", "noexec"),
     ("sed -i 1d /srv/s", ["/srv/s"], None, "/srv/s does not begin with a #! line"),

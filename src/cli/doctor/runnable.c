@@ -60,12 +60,9 @@ static bool is_out_of_reach(const struct inquiry *inquiry, const struct executed
            (inquiry->is_restricted && doctor_is_closed(file->path, &inquiry->user, why));
 }
 
-static bool is_denied(const struct inquiry *inquiry, const struct executed_file *file)
+static bool is_denied(const struct inquiry *inquiry, const char *path, unsigned bit)
 {
-    const bool is_read = file->is_only_read || read_format(file->path) != FORMAT_BINARY;
-
-    if (!(is_read && doctor_is_denied(file->path, &inquiry->user, R_OK)) &&
-        (file->is_only_read || !doctor_is_denied(file->path, &inquiry->user, X_OK)))
+    if (!inquiry->is_restricted || !doctor_is_denied(path, &inquiry->user, bit))
         return false;
     (void)snprintf(inquiry->result->why, DOCTOR_WHY_MAX, "permission denied for user %s",
                    inquiry->user.pw_name);
@@ -95,9 +92,15 @@ static enum runnable_obstacle judge_use(const struct inquiry *inquiry,
         return RUNNABLE_MISSING;
     if (is_out_of_reach(inquiry, file))
         return RUNNABLE_OUT_OF_REACH;
-    if (!file->is_only_read && (status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0)
+    /* Reading comes first, because the fix for it also makes the file executable. */
+    if ((file->is_only_read || read_format(file->path) != FORMAT_BINARY) &&
+        is_denied(inquiry, file->path, R_OK))
+        return RUNNABLE_OUT_OF_REACH;
+    if (file->is_only_read)
+        return RUNNABLE_YES;
+    if ((status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0)
         return RUNNABLE_NOT_EXECUTABLE;
-    if (inquiry->is_restricted && is_denied(inquiry, file))
+    if (is_denied(inquiry, file->path, X_OK))
         return RUNNABLE_OUT_OF_REACH;
     /* The scripts' service and the wrappers hand such a file to a shell, but the checker does not.
      */

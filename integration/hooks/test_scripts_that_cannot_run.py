@@ -321,6 +321,16 @@ def test_in_a_container_root_cannot_run_another_users_private_script(host):
         "notify of VIP web: vipgossipd cannot run /home/pi/s: permission denied for user root")
 
 
+@pytest.mark.parametrize("setup", ["chmod 644", "sed -i 1d", r"sed -i 's/$/\r/'"])
+def test_the_script_of_a_container_is_repaired_on_its_host(host, setup):
+    host.configure(notify(["/srv/s"]))
+    host.sh(f"{setup} /srv/s")
+    fix = re.search(r"'(.*) FILE' on the host for the file that is mounted at /srv/s, then restart",
+                    host.doctor("container=docker")["remedy"])
+    host.sh(f"{fix.group(1)} /srv/s")
+    assert host.doctor("container=docker")["result"] == "ok"
+
+
 @pytest.mark.parametrize("owner, needs_root", [("root:vipgossip", False), ("vipgossip:pi", False),
                                                ("root:pi", True)])
 def test_import_needs_no_root_for_a_track_file_of_the_daemons_user(host, owner, needs_root):

@@ -219,16 +219,26 @@ static bool needs_its_owner(const struct doctor *doctor, const struct runnable *
            find_runners(doctor, verdict).gid != 0;
 }
 
-static void advise_for_missing(const struct runnable *verdict, struct doctor_line *line)
+/* A container gets its scripts by a mount, which does not show a file that sed has replaced. */
+static struct advice_text advise_edit(const struct doctor *doctor, const char *command,
+                                      const char *path)
+{
+    if (!doctor->status->container)
+        return advice_format("'%s %s'", command, quote(path).text);
+    return advice_format("'%s FILE' on the host for the file that is mounted at %s, then %s",
+                         command, path, doctor_advise_restart(doctor).text);
+}
+
+static void advise_for_missing(const struct doctor *doctor, const struct runnable *verdict,
+                               struct doctor_line *line)
 {
     if (verdict->script[0] == '\0')
         doctor_remedy(line, "Install %s, or correct or remove it in the configuration",
                       verdict->file);
     else if (strchr(verdict->file, '\r') != NULL)
         doctor_remedy(
-            line,
-            "Run 'sed -i --follow-symlinks \"s/\\r$//\" %s' to remove its Windows line endings",
-            quote(verdict->script).text);
+            line, "To remove its Windows line endings, run %s",
+            advise_edit(doctor, "sed -i --follow-symlinks \"s/\\r$//\"", verdict->script).text);
     else
         doctor_remedy(line, "Install %s, or correct the first line of %s", verdict->file,
                       verdict->script);
@@ -245,20 +255,15 @@ void runnable_remedy_add(const struct doctor *doctor, const struct runnable *ver
         doctor_remedy(line, "Create that user, or correct `user` in the configuration");
         break;
     case RUNNABLE_MISSING:
-        advise_for_missing(verdict, line);
+        advise_for_missing(doctor, verdict, line);
         break;
     case RUNNABLE_NOT_EXECUTABLE:
-        if (doctor->status->container)
-            doctor_remedy(line,
-                          "On the host, run 'chmod a+x FILE' for the file that is mounted at %s",
-                          verdict->file);
-        else
-            doctor_remedy(line, "Run 'chmod a+x %s'", quote(verdict->file).text);
+        doctor_remedy(line, "Run %s", advise_edit(doctor, "chmod a+x", verdict->file).text);
         break;
     case RUNNABLE_NO_INTERPRETER:
-        doctor_remedy(line,
-                      "If it is a shell script, run 'sed -i --follow-symlinks 1i#\\!/bin/sh %s'",
-                      quote(verdict->file).text);
+        doctor_remedy(
+            line, "If it is a shell script, run %s",
+            advise_edit(doctor, "sed -i --follow-symlinks 1i#\\!/bin/sh", verdict->file).text);
         break;
     case RUNNABLE_OUT_OF_REACH:
         advise_other_place(doctor, verdict, line);

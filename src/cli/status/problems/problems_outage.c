@@ -41,8 +41,8 @@ static struct advice_text advise_repair(const struct view *view, const struct sn
         return advice_clear_failure(view->facts, check, ADVICE_EACH);
     if (check != NULL && check->holder_only)
         return advice_format("repair the checked service on %s, and start it there. If it is "
-                             "repaired on another node, leave it stopped: the nodes try it in "
-                             "turn, at growing intervals. To skip the wait, %s",
+                             "repaired on another node, leave it stopped: nodes that are not "
+                             "drained try it in turn, at growing intervals. To skip the wait, %s",
                              node, advice_run(view->facts, RUN_TOOL("undrain"), "that node").text);
     if (check != NULL && check->ok == TRUTH_NO && check->decides != TRUTH_NO &&
         check->detail != NULL)

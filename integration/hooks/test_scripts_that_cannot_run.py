@@ -331,6 +331,19 @@ def test_the_script_of_a_container_is_repaired_on_its_host(host, setup):
     assert host.doctor("container=docker")["result"] == "ok"
 
 
+@pytest.mark.parametrize("script, finding", [
+    ("/srv/s", None), ("/srv/plain", "is not executable"),
+    ("/absent", "is missing or not a program"),
+    ("/container/service/keepalived/assets/notify.sh", None)])
+def test_doctor_reports_the_script_of_keepalived_notify(host, script, finding):
+    host.sh("install -m 644 /srv/s /srv/plain")
+    line = host.doctor(f"KEEPALIVED_VIRTUAL_IPS={lab_cluster.VIP} KEEPALIVED_NOTIFY={script} "
+                       f"VIPGOSSIP_KEY={host.cluster.key.strip()}")
+    assert (line["result"], line["detail"]) == (
+        ("fail", f"KEEPALIVED_NOTIFY: {script} {finding}") if finding
+        else ("ok", "0 checks, no hook"))
+
+
 @pytest.mark.parametrize("owner, needs_root", [("root:vipgossip", False), ("vipgossip:pi", False),
                                                ("root:pi", True)])
 def test_import_needs_no_root_for_a_track_file_of_the_daemons_user(host, owner, needs_root):

@@ -6,6 +6,7 @@
 #include "runnable_remedy.h"
 
 #include "common/bits.h"
+#include "conf/environment.h"
 #include "script/executed.h"
 #include "script/script.h"
 
@@ -101,23 +102,29 @@ static void say_no_socket(const struct report *report, const char *subject, cons
                       doctor_has_systemd(report->doctor) ? "Run" : "On a systemd host, run");
 }
 
-static void say_command(const struct report *report, const char *subject,
-                        const struct conf_words *command, const char *user)
+static void say_program(const struct report *report, const char *subject,
+                        const char *const *arguments, const char *user)
 {
     const struct doctor *doctor = report->doctor;
-    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
     struct runnable verdict;
 
-    for (unsigned i = 0; i < command->count && i < CONF_ARGUMENTS_MAX; i++)
-        arguments[i] = conf_word(&doctor->conf, command, i);
-    if (arguments[0] == NULL || arguments[0][0] != '/')
-        return;
     runnable_judge(doctor, arguments, user, &verdict);
     if (verdict.obstacle != RUNNABLE_YES && say(report, rate_obstacle(doctor, &verdict), subject,
                                                 describe_obstacle(&verdict, user).text))
         runnable_remedy_add(doctor, &verdict, report->line);
     if (verdict.lacks_socket)
         say_no_socket(report, subject, executed_guess_script(arguments).name, user);
+}
+
+static void say_command(const struct report *report, const char *subject,
+                        const struct conf_words *command, const char *user)
+{
+    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
+
+    for (unsigned i = 0; i < command->count && i < CONF_ARGUMENTS_MAX; i++)
+        arguments[i] = conf_word(&report->doctor->conf, command, i);
+    if (arguments[0] != NULL && arguments[0][0] == '/')
+        say_program(report, subject, arguments, user);
 }
 
 /* Returns whether the check applies to a VIP that this node may hold. */
@@ -146,6 +153,7 @@ static const struct conf_vip *find_notified_vip(const struct doctor *doctor, uns
 static void say_each_command(const struct report *report)
 {
     const struct conf *conf = &report->doctor->conf;
+    char dropped[CONF_PATH_MAX + 1];
 
     for (unsigned i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
@@ -162,6 +170,8 @@ static void say_each_command(const struct report *report)
             say_command(report, advice_format("notify of VIP %s", vip->name).text, &notify->exec,
                         conf_word(conf, &notify->user, 0));
     }
+    if (report->doctor->file == NULL && conf_environment_dropped_script(dropped))
+        say_program(report, "KEEPALIVED_NOTIFY", (const char *const[]){dropped, NULL}, "");
     say_command(report, "hook", &conf->hook, "");
 }
 

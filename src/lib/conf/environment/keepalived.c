@@ -377,6 +377,15 @@ void conf_keepalived_wipe_password(void)
 
 /* --- notes --- */
 
+bool conf_environment_dropped_script(char ret[static CONF_PATH_MAX + 1])
+{
+    struct image_variable *all = conf_keepalived_is_set() ? read_variables() : NULL;
+    const bool is_dropped = keepalived_notify_find_dropped(all, ret);
+
+    free_variables(all);
+    return is_dropped;
+}
+
 /* Returns why a known variable is not needed, or NULL if it is used. */
 static const char *why_not_needed(const struct image_variable *all,
                                   const struct image_variable *one)

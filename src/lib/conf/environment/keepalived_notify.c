@@ -15,6 +15,9 @@
 
 #define WORD_BYTES 1024
 
+/* The keepalived images keep their default script below this. */
+#define IMAGES_OWN_FILES "/container/service"
+
 struct call {
     struct image_notify notify; /* its command is what follows the script */
     char script[WORD_BYTES];
@@ -138,6 +141,23 @@ int keepalived_notify_add(const struct image_variable *all, struct conf_target *
                 target, &(struct conf_place){NULL, 0, one->name, target->draft->error}, &call);
     }
     return 0;
+}
+
+bool keepalived_notify_find_dropped(const struct image_variable *all,
+                                    char ret[static CONF_PATH_MAX + 1])
+{
+    struct call call;
+
+    ret[0] = '\0';
+    EACH_VARIABLE (one, all, IMAGE_NOTIFY) {
+        read_call(one->text, &call);
+        if (call.can_run)
+            return false;
+        if (strncmp(call.script, IMAGES_OWN_FILES, strlen(IMAGES_OWN_FILES)) != 0 ||
+            access(call.script, F_OK) == 0)
+            (void)snprintf(ret, CONF_PATH_MAX + 1, "%.*s", CONF_PATH_MAX, call.script);
+    }
+    return ret[0] != '\0';
 }
 
 void keepalived_notify_notes(const struct image_variable *all, conf_noter *note, void *arg)

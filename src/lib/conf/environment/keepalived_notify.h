@@ -8,5 +8,8 @@
 
 /* Adds the section, if a variable names a script that can run. Call it once the VIPs are known. */
 int keepalived_notify_add(const struct image_variable *all, struct conf_target *target);
+/* Implements conf_environment_dropped_script(). */
+bool keepalived_notify_find_dropped(const struct image_variable *all,
+                                    char ret[static CONF_PATH_MAX + 1]);
 /* Reports for each such variable whether its script will run. */
 void keepalived_notify_notes(const struct image_variable *all, conf_noter *note, void *arg);

@@ -196,7 +196,7 @@ void core_view_check(const struct core *core, uint8_t check, struct mono now,
 
 bool core_is_in_later_round(const struct core *core, uint8_t vip)
 {
-    return core->recoveries[vip].round.number > 0;
+    return core->recoveries[vip].round.is_later;
 }
 
 const struct core_counters *core_counters(const struct core *core)

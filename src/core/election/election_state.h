@@ -31,6 +31,7 @@ struct take {
 /* A round of tries, and the pause after it. Each node counts the rounds itself [SPEC R166]. */
 struct round {
     uint8_t number;           /* in this outage, from 0 */
+    bool is_later;            /* a pause has ended, even if that did not raise `number` */
     uint64_t holders;         /* bitmask of the nodes that have taken the VIP in this round */
     struct mono paused_since; /* when the last of them did, or else when the round began */
 };

@@ -129,6 +129,7 @@ static void begin_next_round(struct core *core, uint8_t vip)
     recovery->has_try = true;
     if (pause_ns(core, vip) < PAUSE_MAX_NS && sees_the_outage(core, vip))
         recovery->round.number++;
+    recovery->round.is_later = true;
     recovery->round.holders = 0;
     recovery->round.paused_since = core->now;
 }
@@ -355,7 +356,7 @@ bool recovery_is_unconfirmed(const struct core *core, uint8_t vip, struct mono u
     /* A holder cannot begin a try, so one that turns healthy has really passed its checks. */
     if (is_noted && recovery->was_unhealthy)
         return false;
-    if (recovery->round.number > 0)
+    if (recovery->round.is_later)
         return !is_noted || !is_in_good_health(core, vip, now);
     /* A first try that closely follows the failure is an ordinary failover. After a longer outage,
      * it has to outlast a start that fails at once. */

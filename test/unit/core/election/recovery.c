@@ -440,6 +440,22 @@ static void test_a_node_counts_no_rounds_while_it_is_cut_off(void **state)
     expect_server(site, A);
 }
 
+static void test_a_try_after_a_cut_does_not_end_the_outage(void **state)
+{
+    struct site *site = *state;
+
+    start_broken(site);
+    run_until_move(site, 2);
+    site_run(site, TRY_S);
+    cluster_link(site->cluster, B, false);
+    site_run(site, 2 * FIRST_PAUSE_S);
+    cluster_link(site->cluster, B, true);
+    site->moves[0] = 0;
+    site_run(site, FAILOVER_S);
+    expect_down_for(site, 3 * FIRST_PAUSE_S);
+    assert_in_range(site->moves[0], 2, 4);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -469,6 +485,7 @@ int main(void)
         TEST(test_a_holder_that_recovers_in_place_ends_the_outage_at_once),
         TEST(test_a_failed_start_in_the_first_round_does_not_end_the_outage),
         TEST(test_a_node_counts_no_rounds_while_it_is_cut_off),
+        TEST(test_a_try_after_a_cut_does_not_end_the_outage),
     };
     return cmocka_run_group_tests_name("core_recovery", tests, NULL, NULL);
 }

@@ -411,6 +411,11 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
     }
 }
 
+bool conf_environment_dropped_script(char ret[static CONF_PATH_MAX + 1])
+{
+    return conf_keepalived_dropped_script(ret);
+}
+
 void conf_environment_wipe_key(void)
 {
     conf_variable_wipe(PREFIX "KEY");

@@ -25,3 +25,5 @@ void conf_keepalived_wipe_password(void);
 const char *conf_keepalived_file(void);
 /* Reports each variable that is not used, or not as its name suggests. */
 void conf_keepalived_notes(conf_noter *note, void *arg);
+/* Finds the script that has no section because it cannot run. */
+bool conf_keepalived_dropped_script(char ret[static CONF_PATH_MAX + 1]);

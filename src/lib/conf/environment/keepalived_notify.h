@@ -8,7 +8,7 @@
 
 /* Adds the section, if a variable names a script that can run. Call it once the VIPs are known. */
 int keepalived_notify_add(const struct image_variable *all, struct conf_target *target);
-/* Implements conf_environment_dropped_script(). */
+/* Finds the script that has no section because it cannot run. */
 bool keepalived_notify_find_dropped(const struct image_variable *all,
                                     char ret[static CONF_PATH_MAX + 1]);
 /* Reports for each such variable whether its script will run. */

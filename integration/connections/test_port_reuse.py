@@ -81,8 +81,9 @@ def test_a_late_abort_spares_connections_made_after_the_failback(make_cluster):
     moves = lab.Moves(make_cluster, nodes=2, tickle=True)
     with stalled(moves.cluster["n1"].pid_of("conns")):
         moves.talk(source_port=900)
-        with stalled(moves.cluster["n1"].engine_pid()):
-            moves.wait_holder("n2")
+        moves.cluster["n1"].freeze_engine()
+        moves.wait_holder("n2")
+        moves.cluster["n1"].wake_engine()
         moves.wait_holder("n1")
         talks = connect(moves)
     moves.cluster.wait_until(lambda: not moves.ns("n1").run("ss", "-Htn", "dport = :900"),
@@ -95,9 +96,9 @@ def test_an_idle_client_that_no_list_named_is_reset_after_the_failback(make_clus
     moves = lab.Moves(make_cluster, nodes=2, tickle=True)
     with stalled(moves.cluster["n1"].pid_of("conns")):  # so that n2 gets no list
         talks = connect(moves)
-        network.kill([moves.cluster["n1"].engine_pid()], signal.SIGSTOP)
+        moves.cluster["n1"].freeze_engine()
         moves.wait_holder("n2")
-    network.kill([moves.cluster["n1"].engine_pid()], signal.SIGCONT)
+    moves.cluster["n1"].wake_engine()
     moves.wait_holder("n1")
     for talk in talks:
         assert select.select([talk.socket], [], [], 10)[0], "the client is left half-open"

@@ -97,17 +97,16 @@ def test_engine_killed_takes_the_address_along_and_the_daemon_exits_1(three):
 
 
 def test_engine_frozen_loses_the_address_and_another_node_holds(three):
-    network.kill([three["n1"].engine_pid()], signal.SIGSTOP)
+    three["n1"].freeze_engine()
     three.wait_until(lambda: "n1" not in three.holders(), "n1 lost the address", seconds=3)
     three.wait_holder("n2")
     three.assert_no_overlap(beyond_ms=500)
 
 
 def test_engine_frozen_for_a_moment_gets_the_address_back(three):
-    engine = three["n1"].engine_pid()
-    network.kill([engine], signal.SIGSTOP)
+    three["n1"].freeze_engine()
     three.wait_holder("n2")
-    network.kill([engine], signal.SIGCONT)
+    three["n1"].wake_engine()
     three.settle("n1")
 
 

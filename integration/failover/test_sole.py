@@ -152,10 +152,9 @@ def test_a_stalled_engine_loses_only_the_vip_that_another_node_can_take(make_clu
     cluster.wait_holder("n1")
     cluster.wait_holder("n1", other)
     cluster.wait_agreed("n1", "other")
-    engine = cluster["n1"].engine_pid()
-    network.kill([engine], signal.SIGSTOP)
+    cluster["n1"].freeze_engine()
     cluster.wait_holder("n2", other)
     cluster.quiet(3, lambda: 0 < lifetime(cluster, "n1") <= 3)
-    network.kill([engine], signal.SIGCONT)
+    cluster["n1"].wake_engine()
     cluster.wait_holder("n1", other)
     assert cluster.changes() == 1

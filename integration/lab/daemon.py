@@ -188,6 +188,18 @@ class Vipgossip(Daemon):
     def engine_pid(self):
         return self.pid_of("engine")
 
+    def freeze_engine(self) -> None:
+        """The keeper's deadline is the moment of the failover, so any wait for a processor is an
+        overlap. Other tests cause such waits, and the witness of stalls does not see them, so the
+        keeper gets real-time priority where that is allowed."""
+        if keeper := self.keeper_pid():
+            with contextlib.suppress(PermissionError):
+                os.sched_setscheduler(keeper, os.SCHED_RR, os.sched_param(1))
+        network.kill([self.engine_pid()], signal.SIGSTOP)
+
+    def wake_engine(self) -> None:
+        network.kill([self.engine_pid()], signal.SIGCONT)
+
     def worker_pid(self):
         """The process that speaks on the network."""
         return self.engine_pid()

@@ -141,32 +141,24 @@ def test_ordered_stop_sends_no_will(two):
 # A frozen engine.
 
 
-def freeze(node):
-    network.kill([node.engine_pid()], signal.SIGSTOP)
-
-
-def wake(node):
-    network.kill([node.engine_pid()], signal.SIGCONT)
-
-
 def test_frozen_engine_loses_the_address_when_its_peers_take_over(three):
     """Several rounds, so that it falls on different moments of the interval."""
     for _ in range(4):
         since_ns = time.monotonic_ns()
-        freeze(three["n1"])
+        three["n1"].freeze_engine()
         three.wait_holder("n2")
         three.assert_no_overlap(since_ns=since_ns, beyond_ms=100)
-        wake(three["n1"])
+        three["n1"].wake_engine()
         three.settle("n1")
 
 
 @timing.sensitive()
 def test_engine_that_wakes_says_what_happened_and_takes_over_once(three):
-    freeze(three["n1"])
+    three["n1"].freeze_engine()
     three.wait_holder("n2")
     time.sleep(0.5)
     before = three.changes()
-    wake(three["n1"])
+    three["n1"].wake_engine()
     three.settle("n1")
     assert three.changes() == before + 1
     here = [(one["to"], one["reason"]) for one in events(three["n1"]) if one["kind"] == "state"]
@@ -183,9 +175,9 @@ def test_engine_that_wakes_leaves_the_address_where_it_is_without_preempt(make_c
     cluster.start()
     cluster.wait_stable()
     name = next(iter(cluster.holders()))
-    freeze(cluster[name])
+    cluster[name].freeze_engine()
     cluster.wait_until(lambda: cluster.holders() and name not in cluster.holders(), "taken over")
-    wake(cluster[name])
+    cluster[name].wake_engine()
     cluster.wait_stable()
     assert cluster.changes() == 2
 
@@ -193,7 +185,7 @@ def test_engine_that_wakes_leaves_the_address_where_it_is_without_preempt(make_c
 @timing.sensitive()
 def test_engine_that_stays_silent_is_killed_and_then_its_will_is_sent(three):
     engine = three["n1"].engine_pid()
-    freeze(three["n1"])
+    three["n1"].freeze_engine()
     three.wait_holder("n2")
     three.wait_alive("n2", "n1", state="dead")
     assert not network.gone(engine)  # a will now would be a lie
@@ -208,9 +200,9 @@ def test_engine_that_stays_silent_is_killed_and_then_its_will_is_sent(three):
 
 @timing.sensitive()
 def test_frozen_standby_costs_nothing(three):
-    freeze(three["n2"])
+    three["n2"].freeze_engine()
     three.wait_alive("n1", "n2", state="dead")
-    wake(three["n2"])
+    three["n2"].wake_engine()
     three.wait_alive("n1", "n2")
     assert three.changes() == 1
 

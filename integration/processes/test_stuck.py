@@ -2,7 +2,6 @@
 """An engine that does not do its work: stopped, stuck in a loop, or run only now and then.
 
 The interval is long here, so that "not later, not earlier" can be told on a busy machine too."""
-import signal
 import time
 
 import pytest
@@ -22,15 +21,15 @@ pytestmark = pytest.mark.skipif(not stuck.is_possible(), reason="no loop for thi
 class Stop:
     """As stuck.Loop, by a signal."""
 
-    def __init__(self, pid):
-        self.pid = pid
-        network.kill([pid], signal.SIGSTOP)
+    def __init__(self, node):
+        self.node = node
+        node.freeze_engine()
 
     def end(self):
-        network.kill([self.pid], signal.SIGCONT)
+        self.node.wake_engine()
 
 
-WAYS = {"stopped": Stop, "in a loop": stuck.Loop}
+WAYS = {"stopped": Stop, "in a loop": lambda node: stuck.Loop(node.engine_pid())}
 # The keeper's deadline is the moment of the failover, so any wait for a processor is an overlap.
 LATE_KEEPER = pytest.mark.two_holders("a keeper that competes with a spinning engine")
 WAYS_TO_FAIL_OVER = ["stopped", pytest.param("in a loop", marks=LATE_KEEPER)]
@@ -47,7 +46,7 @@ def slow(make_cluster):
 def disable(cluster, way, name="n1"):
     """The engine of that node; when, and how to end it."""
     before_ns = time.monotonic_ns()
-    one = WAYS[way](cluster[name].engine_pid())
+    one = WAYS[way](cluster[name])
     return before_ns, time.monotonic_ns(), one
 
 

@@ -202,7 +202,7 @@ def test_a_frozen_holder_gets_the_time_that_its_addresses_live(mixed, version):
     """Its successor has to read that time from the record of another version [SPEC R3]."""
     cluster = mixed([version, other(version)], interval="3s")
     since = time.monotonic_ns()
-    os.kill(cluster["n1"].engine_pid(), signal.SIGSTOP)
+    cluster["n1"].freeze_engine()
     cluster.wait_holder("n2", seconds=30)
     cluster.assert_no_overlap(since_ns=since, beyond_ms=100)
     cluster["n1"].kill()

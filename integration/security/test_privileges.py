@@ -111,7 +111,7 @@ def test_plain_root_runs_the_engine_as_its_own_user_where_there_is_one(make_clus
 @pytest.mark.root("switch users")
 def test_keeper_can_end_a_frozen_engine_of_another_user(make_cluster):
     way = Way(make_cluster, script=PASSWD).start()
-    os.kill(way.node.engine_pid(), 19)
+    way.node.freeze_engine()
     way.cluster.wait_holder("n2")
     way.node.assert_exit(1)
 

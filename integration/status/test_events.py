@@ -114,13 +114,12 @@ def test_a_suspicion_is_recorded_only_if_the_node_does_not_reply(make_cluster):
     def about_n1():
         return [one["to"] for one in events(n2) if one["kind"] == "node"]
 
-    engine = cluster["n1"].pid_of("engine")
     before = n2.status()["counters"]["suspicions"]
-    os.kill(engine, signal.SIGSTOP)
+    cluster["n1"].freeze_engine()
     try:
         cluster.wait_until(lambda: n2.status()["counters"]["suspicions"] > before, "a suspicion")
     finally:
-        os.kill(engine, signal.SIGCONT)
+        cluster["n1"].wake_engine()
     cluster.settle("n1")
     assert about_n1() in (["alive"], ["alive", "suspect", "dead", "alive"])
     assert "suspect -> alive" not in n2.log_text()

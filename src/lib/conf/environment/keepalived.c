@@ -429,7 +429,7 @@ static void note_variable(const struct image_variable *all, const struct image_v
         (void)snprintf(text, sizeof(text), "%s is ignored: %s takes precedence%s", one->name,
                        find_override(one),
                        conf_keepalived_is_set() && enables_the_others(one->row->role)
-                           ? ". Keep it all the same, because it enables keepalived's other "
+                           ? ". Keep it anyway, because it enables keepalived's other "
                              "variables and defaults"
                            : "");
     else if (!conf_keepalived_is_set())

@@ -92,12 +92,13 @@ static enum runnable_obstacle judge_use(const struct inquiry *inquiry,
         return RUNNABLE_MISSING;
     if (is_out_of_reach(inquiry, file))
         return RUNNABLE_OUT_OF_REACH;
-    /* Reading comes first, because the fix for it also makes the file executable. */
-    if ((file->is_only_read || read_format(file->path) != FORMAT_BINARY) &&
-        is_denied(inquiry, file->path, R_OK))
-        return RUNNABLE_OUT_OF_REACH;
     if (file->is_only_read)
-        return RUNNABLE_YES;
+        return is_denied(inquiry, file->path, R_OK) ? RUNNABLE_OUT_OF_REACH : RUNNABLE_YES;
+
+    const enum format format = read_format(file->path);
+    /* Reading comes first, because the fix for it also makes the file executable. */
+    if (format != FORMAT_BINARY && is_denied(inquiry, file->path, R_OK))
+        return RUNNABLE_OUT_OF_REACH;
     if ((status.st_mode & (S_IXUSR | S_IXGRP | S_IXOTH)) == 0)
         return RUNNABLE_NOT_EXECUTABLE;
     if (is_denied(inquiry, file->path, X_OK))
@@ -105,7 +106,7 @@ static enum runnable_obstacle judge_use(const struct inquiry *inquiry,
     /* The scripts' service and the wrappers hand such a file to a shell, but the checker does not.
      */
     if (!inquiry->is_delegated && strcmp(file->path, inquiry->program) == 0 &&
-        read_format(file->path) == FORMAT_TEXT)
+        format == FORMAT_TEXT)
         return RUNNABLE_NO_INTERPRETER;
     return RUNNABLE_YES;
 }

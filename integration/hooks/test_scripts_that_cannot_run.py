@@ -331,17 +331,18 @@ def test_the_script_of_a_container_is_repaired_on_its_host(host, setup):
     assert host.doctor("container=docker")["result"] == "ok"
 
 
-@pytest.mark.parametrize("script, finding", [
-    ("/srv/s", None), ("/srv/plain", "is not executable"),
-    ("/absent", "is missing or not a program"),
-    ("/container/service/keepalived/assets/notify.sh", None)])
-def test_doctor_reports_the_script_of_keepalived_notify(host, script, finding):
+@pytest.mark.parametrize("script, result, finding", [
+    ("/srv/s", "ok", None), ("", "ok", None),
+    ("/container/service/keepalived/assets/notify.sh", "ok", None),
+    ("/srv/plain", "fail", "/srv/plain is not executable"),
+    ("/absent", "fail", "/absent is missing or not a program"),
+    ("notify.sh", "warn", "it is ignored, because it contains no path")])
+def test_doctor_reports_the_script_of_keepalived_notify(host, script, result, finding):
     host.sh("install -m 644 /srv/s /srv/plain")
     line = host.doctor(f"KEEPALIVED_VIRTUAL_IPS={lab_cluster.VIP} KEEPALIVED_NOTIFY={script} "
                        f"VIPGOSSIP_KEY={host.cluster.key.strip()}")
     assert (line["result"], line["detail"]) == (
-        ("fail", f"KEEPALIVED_NOTIFY: {script} {finding}") if finding
-        else ("ok", "0 checks, no hook"))
+        result, f"KEEPALIVED_NOTIFY: {finding}" if finding else "0 checks, no hook")
 
 
 @pytest.mark.parametrize("owner, needs_root", [("root:vipgossip", False), ("vipgossip:pi", False),

@@ -127,6 +127,20 @@ static void say_command(const struct report *report, const char *subject,
         say_program(report, subject, arguments, user);
 }
 
+/* A word without a path is only a warning, because it may be a placeholder such as `true`. */
+static void say_dropped_script(const struct report *report)
+{
+    static const char subject[] = "KEEPALIVED_NOTIFY";
+    char script[CONF_PATH_MAX + 1];
+
+    if (report->doctor->file != NULL || !conf_environment_dropped_script(script))
+        return;
+    if (script[0] != '\0')
+        say_program(report, subject, (const char *const[]){script, NULL}, "");
+    else if (say(report, DOCTOR_WARN, subject, "it is ignored, because it contains no path"))
+        doctor_remedy(report->line, "Set %s to the full path of the script, or remove it", subject);
+}
+
 /* Returns whether the check applies to a VIP that this node may hold. */
 static bool is_check_needed(const struct doctor *doctor, const struct conf_check *check)
 {
@@ -153,7 +167,6 @@ static const struct conf_vip *find_notified_vip(const struct doctor *doctor, uns
 static void say_each_command(const struct report *report)
 {
     const struct conf *conf = &report->doctor->conf;
-    char dropped[CONF_PATH_MAX + 1];
 
     for (unsigned i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
@@ -170,8 +183,7 @@ static void say_each_command(const struct report *report)
             say_command(report, advice_format("notify of VIP %s", vip->name).text, &notify->exec,
                         conf_word(conf, &notify->user, 0));
     }
-    if (report->doctor->file == NULL && conf_environment_dropped_script(dropped))
-        say_program(report, "KEEPALIVED_NOTIFY", (const char *const[]){dropped, NULL}, "");
+    say_dropped_script(report);
     say_command(report, "hook", &conf->hook, "");
 }
 

@@ -143,21 +143,28 @@ int keepalived_notify_add(const struct image_variable *all, struct conf_target *
     return 0;
 }
 
+static bool is_images_default(const char *script)
+{
+    return strncmp(script, IMAGES_OWN_FILES, strlen(IMAGES_OWN_FILES)) == 0 &&
+           access(script, F_OK) < 0;
+}
+
 bool keepalived_notify_find_dropped(const struct image_variable *all,
                                     char ret[static CONF_PATH_MAX + 1])
 {
     struct call call;
+    bool is_dropped = false;
 
-    ret[0] = '\0';
     EACH_VARIABLE (one, all, IMAGE_NOTIFY) {
         read_call(one->text, &call);
         if (call.can_run)
             return false;
-        if (strncmp(call.script, IMAGES_OWN_FILES, strlen(IMAGES_OWN_FILES)) != 0 ||
-            access(call.script, F_OK) == 0)
-            (void)snprintf(ret, CONF_PATH_MAX + 1, "%.*s", CONF_PATH_MAX, call.script);
+        if (one->text[0] == '\0' || is_images_default(call.script))
+            continue;
+        (void)snprintf(ret, CONF_PATH_MAX + 1, "%.*s", CONF_PATH_MAX, call.script);
+        is_dropped = true;
     }
-    return ret[0] != '\0';
+    return is_dropped;
 }
 
 void keepalived_notify_notes(const struct image_variable *all, conf_noter *note, void *arg)

@@ -39,7 +39,8 @@ typedef void conf_noter(void *arg, const char *text);
 void conf_environment_notes(const char *file, conf_noter *note, void *arg);
 
 /* Returns true, and its path, if the script of KEEPALIVED_NOTIFY has no notify section because it
- * cannot run. The keepalived images' own default script is expected to be missing. */
+ * cannot run. The path is empty if the variable has none. The keepalived images' own default script
+ * is expected to be missing. */
 bool conf_environment_dropped_script(char ret[static CONF_PATH_MAX + 1]);
 
 /* If the configuration comes from the environment but has no key, writes a message that suggests a

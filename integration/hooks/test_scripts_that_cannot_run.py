@@ -337,12 +337,13 @@ def test_the_script_of_a_container_is_repaired_on_its_host(host, setup):
     ("/srv/plain", "fail", "/srv/plain is not executable"),
     ("/absent", "fail", "/absent is missing or not a program"),
     ("notify.sh", "warn", "it is ignored, because it contains no path")])
-def test_doctor_reports_the_script_of_keepalived_notify(host, script, result, finding):
+@pytest.mark.parametrize("variable", ["KEEPALIVED_NOTIFY", "KEEPALIVED_NOTIFY_SCRIPT"])
+def test_doctor_reports_the_script_of_keepalived_notify(host, variable, script, result, finding):
     host.sh("install -m 644 /srv/s /srv/plain")
-    line = host.doctor(f"KEEPALIVED_VIRTUAL_IPS={lab_cluster.VIP} KEEPALIVED_NOTIFY={script} "
+    line = host.doctor(f"KEEPALIVED_VIRTUAL_IPS={lab_cluster.VIP} {variable}={script} "
                        f"VIPGOSSIP_KEY={host.cluster.key.strip()}")
     assert (line["result"], line["detail"]) == (
-        result, f"KEEPALIVED_NOTIFY: {finding}" if finding else "0 checks, no hook")
+        result, f"{variable}: {finding}" if finding else "0 checks, no hook")
 
 
 @pytest.mark.parametrize("owner, needs_root", [("root:vipgossip", False), ("vipgossip:pi", False),

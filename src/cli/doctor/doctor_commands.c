@@ -130,15 +130,16 @@ static void say_command(const struct report *report, const char *subject,
 /* A word without a path is only a warning, because it may be a placeholder such as `true`. */
 static void say_dropped_script(const struct report *report)
 {
-    static const char subject[] = "KEEPALIVED_NOTIFY";
-    char script[CONF_PATH_MAX + 1];
+    struct conf_dropped_script script;
 
-    if (report->doctor->file != NULL || !conf_environment_dropped_script(script))
+    if (report->doctor->file != NULL || !conf_environment_dropped_script(&script))
         return;
-    if (script[0] != '\0')
-        say_program(report, subject, (const char *const[]){script, NULL}, "");
-    else if (say(report, DOCTOR_WARN, subject, "it is ignored, because it contains no path"))
-        doctor_remedy(report->line, "Set %s to the full path of the script, or remove it", subject);
+    if (script.path[0] != '\0')
+        say_program(report, script.variable, (const char *const[]){script.path, NULL}, "");
+    else if (say(report, DOCTOR_WARN, script.variable,
+                 "it is ignored, because it contains no path"))
+        doctor_remedy(report->line, "Set %s to the full path of the script, or remove it",
+                      script.variable);
 }
 
 /* Returns whether the check applies to a VIP that this node may hold. */

@@ -411,7 +411,7 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
     }
 }
 
-bool conf_environment_dropped_script(char ret[static CONF_PATH_MAX + 1])
+bool conf_environment_dropped_script(struct conf_dropped_script *ret)
 {
     return conf_keepalived_dropped_script(ret);
 }

@@ -377,7 +377,7 @@ void conf_keepalived_wipe_password(void)
 
 /* --- notes --- */
 
-bool conf_keepalived_dropped_script(char ret[static CONF_PATH_MAX + 1])
+bool conf_keepalived_dropped_script(struct conf_dropped_script *ret)
 {
     struct image_variable *all = conf_keepalived_is_set() ? read_variables() : NULL;
     const bool is_dropped = keepalived_notify_find_dropped(all, ret);

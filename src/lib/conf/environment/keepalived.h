@@ -26,4 +26,4 @@ const char *conf_keepalived_file(void);
 /* Reports each variable that is not used, or not as its name suggests. */
 void conf_keepalived_notes(conf_noter *note, void *arg);
 /* Finds the script that has no section because it cannot run. */
-bool conf_keepalived_dropped_script(char ret[static CONF_PATH_MAX + 1]);
+bool conf_keepalived_dropped_script(struct conf_dropped_script *ret);

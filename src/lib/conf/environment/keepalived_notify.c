@@ -150,7 +150,7 @@ static bool is_images_default(const char *script)
 }
 
 bool keepalived_notify_find_dropped(const struct image_variable *all,
-                                    char ret[static CONF_PATH_MAX + 1])
+                                    struct conf_dropped_script *ret)
 {
     struct call call;
     bool is_dropped = false;
@@ -161,7 +161,8 @@ bool keepalived_notify_find_dropped(const struct image_variable *all,
             return false;
         if (one->text[0] == '\0' || is_images_default(call.script))
             continue;
-        (void)snprintf(ret, CONF_PATH_MAX + 1, "%.*s", CONF_PATH_MAX, call.script);
+        (void)snprintf(ret->variable, sizeof(ret->variable), "%s", one->name);
+        (void)snprintf(ret->path, sizeof(ret->path), "%.*s", CONF_PATH_MAX, call.script);
         is_dropped = true;
     }
     return is_dropped;

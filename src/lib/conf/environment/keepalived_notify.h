@@ -10,6 +10,6 @@
 int keepalived_notify_add(const struct image_variable *all, struct conf_target *target);
 /* Finds the script that has no section because it cannot run. */
 bool keepalived_notify_find_dropped(const struct image_variable *all,
-                                    char ret[static CONF_PATH_MAX + 1]);
+                                    struct conf_dropped_script *ret);
 /* Reports for each such variable whether its script will run. */
 void keepalived_notify_notes(const struct image_variable *all, conf_noter *note, void *arg);

@@ -38,10 +38,14 @@ typedef void conf_noter(void *arg, const char *text);
  * or NULL if the environment is the configuration. */
 void conf_environment_notes(const char *file, conf_noter *note, void *arg);
 
-/* Returns true, and its path, if the script of KEEPALIVED_NOTIFY has no notify section because it
- * cannot run. The path is empty if the variable has none. The keepalived images' own default script
- * is expected to be missing. */
-bool conf_environment_dropped_script(char ret[static CONF_PATH_MAX + 1]);
+struct conf_dropped_script {
+    char variable[CONF_NAME_MAX + 1]; /* KEEPALIVED_NOTIFY or KEEPALIVED_NOTIFY_SCRIPT */
+    char path[CONF_PATH_MAX + 1];     /* empty if the variable contains none */
+};
+
+/* Returns true if a variable's script has no notify section because it cannot run. The keepalived
+ * images' own default script is expected to be missing. */
+bool conf_environment_dropped_script(struct conf_dropped_script *ret);
 
 /* If the configuration comes from the environment but has no key, writes a message that suggests a
  * generated key, and returns true. Unless `directory` is NULL, the key is saved there, so that the

@@ -53,7 +53,8 @@ class Machine:
         netns.run("mount", "-t", "tmpfs", "none", str(self.directory))
         for name in ("u", "w", "m"):
             (self.directory / name).mkdir()
-        netns.run("mount", "-t", "overlay", "overlay", "-o",
+        # Without xino, a directory's inode number can change at any time, which rmtree() refuses.
+        netns.run("mount", "-t", "overlay", "overlay", "-o", "xino=on", "-o",
                   f"lowerdir={lower},upperdir={self.directory}/u,workdir={self.directory}/w",
                   str(self.root))
         self.fill()

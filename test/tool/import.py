@@ -50,6 +50,11 @@ def refusal(configuration):
     return None if done.returncode == 0 else done.stderr.decode()
 
 
+def delays_of(said):
+    """The preempt_delay lines of a result."""
+    return re.findall(r"^    preempt_delay = (\w+)", said, re.M)
+
+
 def files_of(situation):
     return sorted(str(path.relative_to(situation)) for path in situation.iterdir()
                   if path.is_file() and not path.name.startswith("result."))
@@ -272,6 +277,11 @@ class Pair(unittest.TestCase):
         self.assertIn("preempt_delay differs",
                       self.check(1, "pidof a", "weight -5", "preempt_delay @N"))
 
+    def test_one_wait_for_backup_scripts_suits_both_nodes(self):
+        said = self.check(0, "pidof a", "weight -5", "notify_backup /bin/true")
+        self.assertEqual(delays_of(said), ["4s"])
+        self.assertEqual(delays_of(self.convert(0, "nopreempt\nnotify_backup /bin/true")), [])
+
     def test_the_shortest_interval_counts_even_if_it_is_the_default(self):
         self.assertNotIn("interval", self.convert(0, "advert_int @N"))
         self.assertIn("interval = 10s", self.convert(0, "advert_int 2@N"))
@@ -470,6 +480,31 @@ class Layouts(unittest.TestCase):
         self.assertIn("stop.sh:4 mentions", self.script(1, '. "$(dirname "$0")/stop.sh"'))
         self.assertIn("'vipgossip drain'", self.convert(
             1, instance("10.1.0.9", inside='notify_fault "systemctl stop keepalived" nobody')))
+
+    def test_a_script_that_gets_backup_keeps_the_wait_of_keepalived(self):
+        """keepalived 2.2.7 waits for 3 to 4 adverts, at priority 255 too if it had a fault."""
+        backup = "notify_backup /bin/true\n"
+        for inside, wanted in (
+                (backup, ["4s"]), ("notify /bin/true", ["4s"]), ("notify_master /bin/true", []),
+                ("notify_fault /bin/true\npreempt_delay 5", ["5s"]),
+                (backup + "advert_int 2", ["8s"]), (backup + "advert_int 0.1", ["400ms"]),
+                (backup + "preempt_delay 5", ["9s"]), (backup + "preempt_delay 9999", ["3600s"]),
+                (backup + "state MASTER\npreempt_delay 5", ["4s"]),
+                (backup + "priority 255", ["4s"]), (backup + "nopreempt", ["never"])):
+            with self.subTest(inside):
+                said = self.convert(0, instance("10.1.0.9", inside=inside))
+                self.assertEqual(delays_of(said), wanted)
+                self.assertEqual("stays BACKUP" in said, wanted not in ([], ["5s"], ["never"]))
+
+    def test_a_sync_group_waits_for_its_slowest_instance(self):
+        script = "notify_backup /bin/true"
+        for of_group, of_instance in ((script, ""), ("", script)):
+            said = self.convert(
+                0, f"vrrp_sync_group g {{\ngroup {{ v51eth0 v52eth0 }}\n{of_group}\n}}\n"
+                + instance("10.1.0.9", inside=of_instance)
+                + instance("10.1.0.8", number=52, inside="advert_int 2")
+                + instance("10.1.0.7", number=53))
+            self.assertEqual(delays_of(said), ["8s", "8s"])
 
     def test_what_is_defined_below_its_user_is_ignored(self):
         for track, section in (("track_script", 'vrrp_script c {\nscript "pidof a"\n}\n'),

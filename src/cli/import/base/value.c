@@ -5,6 +5,7 @@
 
 #include <arpa/inet.h>
 #include <ctype.h>
+#include <inttypes.h>
 #include <string.h>
 
 #define DIGITS_MAX 7 /* longer numbers are out of range and could overflow */
@@ -113,6 +114,12 @@ static bool is_loopback(const struct conf_address *ip)
 {
     return ip->family == AF_INET ? ip->bytes[0] == 127
                                  : memcmp(ip->bytes, &in6addr_loopback, sizeof(ip->bytes)) == 0;
+}
+
+const char *value_duration(struct arena *arena, int64_t ms)
+{
+    return ms % 1000 == 0 ? arena_format(arena, "%" PRId64 "s", ms / 1000)
+                          : arena_format(arena, "%" PRId64 "ms", ms);
 }
 
 bool value_address(struct arena *arena, const char *text, struct value_address *ret)

@@ -40,6 +40,9 @@ const char *value_with_defaults(struct arena *arena, const char *text);
 int value_number(struct arena *arena, const char *text, int otherwise);
 int64_t value_ms(struct arena *arena, const char *text, int64_t otherwise);
 
+/* Formats a duration for vipgossip.conf, such as 90s or 500ms. */
+const char *value_duration(struct arena *arena, int64_t ms);
+
 /* A unicast address. The prefix is 0 if it is missing or invalid. */
 struct value_address {
     struct conf_address ip;

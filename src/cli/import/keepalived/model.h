@@ -9,7 +9,15 @@
 #define PRIORITY_OWNER    255 /* reserved in VRRP for the owner of the address */
 #define ADVERT_DEFAULT_MS 1000
 #define TRACK_INTERVAL_MS 1000 /* keepalived's default for a script */
-#define NOTIFY_KINDS      5
+
+enum notify_kind {
+    NOTIFY_MASTER,
+    NOTIFY_BACKUP,
+    NOTIFY_FAULT,
+    NOTIFY_STOP,
+    NOTIFY_ANY,
+    NOTIFY_KINDS
+};
 
 enum track_kind {
     TRACK_SCRIPT,

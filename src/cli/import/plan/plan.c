@@ -214,3 +214,8 @@ const char *plan_device(const struct plan *plan, unsigned node, const char *name
     }
     return name;
 }
+
+bool plan_preempts(const struct plan_vip *vip)
+{
+    return vip->preempt && vip->preempt_delay_ms != DELAY_NEVER;
+}

@@ -12,8 +12,9 @@
 
 #include "conf/conf.h"
 
-#define HOSTS_MAX   64
-#define DELAY_NEVER (-1)
+#define HOSTS_MAX    64
+#define DELAY_NEVER  (-1)
+#define DELAY_MAX_MS 3600000
 
 /* A cluster node: a host whose keepalived configuration was passed to import. */
 struct plan_node {
@@ -49,6 +50,7 @@ struct plan_vip {
     bool is_merged; /* merged from several instances because of the limit on VIPs */
     bool preempt;
     int64_t preempt_delay_ms; /* may be DELAY_NEVER */
+    int64_t backup_wait_ms;   /* the part of that delay which replaces keepalived's wait */
     int64_t refresh_s;        /* 0: default */
 };
 
@@ -151,6 +153,9 @@ bool plan_has_node_in(const struct plan *plan, const struct value_address *addre
 
 /* Returns true if both are the same VIP, or in the same group. */
 bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b);
+
+/* Returns true if a returning node takes the VIP back. Call it after plan_priorities(). */
+bool plan_preempts(const struct plan_vip *vip);
 
 /* Returns the interface for addresses that have no `dev`, or "" if none is configured. */
 const char *plan_interface(const struct plan *plan, unsigned node, const struct instance *instance);

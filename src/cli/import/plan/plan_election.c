@@ -56,8 +56,6 @@ void plan_groups(struct plan *plan)
     }
 }
 
-#define DELAY_MAX_MS 3600000
-
 /* The lowest and highest priority that a node can have, depending on its check results. */
 struct range {
     int low;
@@ -173,6 +171,36 @@ static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
     vip->preempt_delay_ms = vip->preempt ? agreed : 0;
 }
 
+/* keepalived's master-down time is three adverts plus a skew of less than one [RFC 5798 6.1]. */
+#define MASTER_DOWN_ADVERTS 4
+
+static bool notifies_backup(const struct unit *unit)
+{
+    return unit->notifies[NOTIFY_BACKUP] != NULL || unit->notifies[NOTIFY_ANY] != NULL;
+}
+
+/* Returns the time that keepalived leaves a BACKUP script before it preempts, or 0 without such a
+ * script. A sync group waits for its slowest instance. Priority 255 skips the wait only at a
+ * start, not after a fault, so it is no exception. */
+static int64_t backup_wait_of(const struct plan *plan, const struct plan_vip *vip)
+{
+    bool has_script = false;
+    int64_t advert_ms = 0;
+
+    for (const struct plan_vip *one = plan->vips; one < plan->vips + plan->vip_count; one++) {
+        for (unsigned node = 0; node < plan->node_count && plan_move_together(vip, one); node++) {
+            const struct instance *instance = one->instances[node];
+
+            if (instance == NULL)
+                continue;
+            has_script |=
+                notifies_backup(&instance->unit) || notifies_backup(unit_of(plan, one, node));
+            advert_ms = value_clamp(instance->advert_ms, advert_ms, DELAY_MAX_MS);
+        }
+    }
+    return has_script ? MASTER_DOWN_ADVERTS * advert_ms : 0;
+}
+
 static void convert_preemption(struct plan *plan, struct plan_vip *vip)
 {
     if (plan_is_per_host(plan)) {
@@ -181,6 +209,11 @@ static void convert_preemption(struct plan *plan, struct plan_vip *vip)
     } else {
         agree_on_delay(plan, vip);
     }
+    if (!plan_preempts(vip))
+        return;
+    vip->backup_wait_ms = backup_wait_of(plan, vip);
+    vip->preempt_delay_ms =
+        value_clamp(vip->preempt_delay_ms + vip->backup_wait_ms, 0, DELAY_MAX_MS);
 }
 
 static bool are_ranked_alike(const struct plan *plan, const struct plan_vip *a,

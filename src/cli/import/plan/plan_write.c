@@ -106,13 +106,9 @@ static void write_notes(const struct plan *plan, FILE *out, const void *subject)
     }
 }
 
-/* Writes a duration such as 90s or 500ms. */
-static void write_duration(FILE *out, const char *indent, const char *key, int64_t ms)
+static void write_duration(const struct plan *plan, FILE *out, const char *key, int64_t ms)
 {
-    if (ms % 1000 == 0)
-        (void)fprintf(out, "%s%s = %" PRId64 "s\n", indent, key, ms / 1000);
-    else
-        (void)fprintf(out, "%s%s = %" PRId64 "ms\n", indent, key, ms);
+    (void)fprintf(out, "%s = %s\n", key, value_duration(plan->arena, ms));
 }
 
 static void write_node(const struct plan *plan, FILE *out, const struct plan_node *node)
@@ -145,13 +141,20 @@ static void write_priorities(const struct plan *plan, FILE *out, const struct pl
     }
 }
 
-static void write_preemption(FILE *out, const struct plan_vip *vip)
+static void write_preemption(const struct plan *plan, FILE *out, const struct plan_vip *vip)
 {
     (void)fprintf(out, "    %s = false\n", vip->preempt ? "preempt_equal" : "preempt");
+    if (vip->backup_wait_ms > 0)
+        write_comment(out, "    ",
+                      arena_format(plan->arena,
+                                   "A returning keepalived stays BACKUP for up to %s before it "
+                                   "preempts. The next line includes that time, because a notify "
+                                   "script may need it.",
+                                   value_duration(plan->arena, vip->backup_wait_ms)));
     if (vip->preempt_delay_ms == DELAY_NEVER)
         (void)fprintf(out, "    preempt_delay = never  # nopreempt, for this node\n");
     else if (vip->preempt_delay_ms > 0)
-        write_duration(out, "    ", "preempt_delay", vip->preempt_delay_ms);
+        write_duration(plan, out, "    preempt_delay", vip->preempt_delay_ms);
 }
 
 static void write_notify(FILE *out, const struct plan_notify *notify)
@@ -191,9 +194,9 @@ static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip 
     write_setting(out, "source", vip->source ? "true" : NULL);
     write_list(out, "    route", vip->routes, vip->route_count);
     write_priorities(plan, out, vip);
-    write_preemption(out, vip);
+    write_preemption(plan, out, vip);
     if (vip->refresh_s > 0)
-        write_duration(out, "    ", "announce_refresh", vip->refresh_s * 1000);
+        write_duration(plan, out, "    announce_refresh", vip->refresh_s * 1000);
     write_comment(out, "    ",
                   "As with keepalived, connections end when the VIP moves. Remove the next line to "
                   "let them finish during 'vipgossip drain', if the service tolerates two servers "
@@ -220,9 +223,9 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
     if (check->interval != NULL)
         (void)fprintf(out, "    interval = \"%ss\"\n", check->interval);
     else
-        write_duration(out, "    ", "interval", check->interval_ms);
+        write_duration(plan, out, "    interval", check->interval_ms);
     if (check->timeout_ms > 0)
-        write_duration(out, "    ", "timeout", check->timeout_ms);
+        write_duration(plan, out, "    timeout", check->timeout_ms);
     (void)fprintf(out, "    rise = %d\n    fall = %d\n", check->rise, check->fall);
     if (check->rise > 1 && !check->rises_at_start)
         (void)fprintf(out, "    rise_at_start = false\n");
@@ -255,7 +258,7 @@ static void write_timing(const struct plan *plan, FILE *out)
             : ", as with keepalived";
 
     if (!is_default)
-        write_duration(out, "", "interval", interval_ms);
+        write_duration(plan, out, "interval", interval_ms);
     write_comment(out, "",
                   arena_format(plan->arena,
                                "A holder that pauses this long, as for a snapshot, keeps its "
@@ -265,7 +268,7 @@ static void write_timing(const struct plan *plan, FILE *out)
                                    ? likeness
                                    : "; keepalived tolerated more, but this is the limit",
                                interval_ms + least_ms, interval_ms + tolerance_ms));
-    write_duration(out, "", "pause_tolerance", tolerance_ms);
+    write_duration(plan, out, "pause_tolerance", tolerance_ms);
 }
 
 static void write_top(const struct plan *plan, FILE *out)

@@ -169,12 +169,24 @@ static void assert_reading(const struct example *example, const char *reader)
         fail_msg("%s does not report \"%s\":\n%s", reader, example->note, reading.notes);
 }
 
+/* Only import keeps keepalived's wait for a script that gets BACKUP. */
+static void subtract_backup_wait(struct conf *conf)
+{
+    const uint64_t advert_ns = conf->interval_ns > NS_PER_S ? conf->interval_ns : NS_PER_S;
+
+    if (conf->notify_count == 0 || !conf_notify_is_for(&conf->notifies[0], CONF_NOTIFY_BACKUP))
+        return;
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        conf->vips[i].preempt_delay_ns -= 4 * advert_ns;
+}
+
 static void assert_both_readers(const struct example *examples, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         read_as_daemon(&examples[i]);
         assert_reading(&examples[i], "the daemon");
         read_by_import(&examples[i]);
+        subtract_backup_wait(&reading.conf);
         assert_reading(&examples[i], "import");
     }
 }

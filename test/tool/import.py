@@ -340,6 +340,13 @@ def instance(addresses, interface="eth0", number=51, inside=""):
             f"virtual_router_id {number}\nvirtual_ipaddress {{\n{addresses}\n}}\n{inside}\n}}\n")
 
 
+def balancer(*servers, more=""):
+    """A virtual_server with a real_server for each (port, lines)."""
+    return (f"virtual_server 10.1.0.9 8080 {{\n{more}\n"
+            + "".join(f"real_server 10.1.0.1 {port} {{\n{lines}\n}}\n" for port, lines in servers)
+            + "}\n")
+
+
 def vips_of(said):
     """The name of each VIP, with its interface and its MAC address."""
     return {name: " ".join(re.findall(r'^    (?:interface|mac) = "(.*)"', body, re.M))
@@ -476,10 +483,104 @@ class Layouts(unittest.TestCase):
         for command in ("/bin/sh -c 'pidof nginx || service keepalived stop'",
                         "killall -0 keepalived", f"bash {self.directory}/stop.sh",
                         "/etc/keepalived/stop.sh"):
-            self.assertIn("exit with status 1 instead", self.check(1, command))
+            self.assertIn("'exit 1' after that command", self.check(1, command))
         self.assertIn("stop.sh:4 mentions", self.script(1, '. "$(dirname "$0")/stop.sh"'))
         self.assertIn("'vipgossip drain'", self.convert(
             1, instance("10.1.0.9", inside='notify_fault "systemctl stop keepalived" nobody')))
+
+    def write(self, name, text):
+        (self.directory / name).write_text(f"#!/bin/sh\n{text}\n")
+        return self.directory / name
+
+    def stopping_check(self, keys="", command="systemctl stop keepalived"):
+        script = self.write("check", f"pidof nginx || {command}")
+        return f"vrrp_script c {{\nscript {script}\ninterval 2\n{keys}\n}}\n"
+
+    def assert_steps(self, said, *wanted):
+        steps = re.findall(r"^    - (.*)", said, re.M)
+        self.assertEqual(len(steps), len(wanted), steps)
+        for step, words in zip(steps, wanted):
+            self.assertIn(words, step)
+
+    def test_a_check_that_stops_keepalived_gets_only_the_steps_that_apply(self):
+        def convert(keys="", inside="", other="", **more):
+            return self.convert(1, self.stopping_check(keys, **more) + other
+                                + instance("10.1.0.9", inside=f"track_script {{ c }}\n{inside}"))
+
+        edit, never = ("; exit 1; }", "Keep the command"), "preempt_delay = never"
+        self.assert_steps(convert(), *edit, never)
+        self.assert_steps(convert(inside="nopreempt"), *edit)
+        self.assert_steps(convert("weight 2"), *edit, "weight line", "exit 0 within 2s", never)
+        self.assert_steps(convert(other=instance("10.1.0.8", number=52)), *edit, "vip line", never)
+        self.assert_steps(convert(inside="track_interface { eth1 weight -5 }"), *edit,
+                          "then moves no VIP")
+        self.assert_steps(convert(command="service keepalived restart"), *edit, never,
+                          "try-restart")
+        self.assert_steps(self.check(1, "sh -c 'pidof a || killall keepalived'"),
+                          "In the result, add 'exit 1'", never)
+
+    def test_a_check_of_two_instances_gets_one_list(self):
+        said = self.convert(1, self.stopping_check() + "".join(
+            instance(f"10.1.0.{i}", number=i, inside=f"track_script {{\nc weight {i - 8}\n}}")
+            for i in (8, 9)))
+        self.assert_steps(said, "exit 1", "Keep the command", "weight line", "exit 0", "never")
+
+    def test_a_notify_script_that_stops_keepalived_keeps_the_command(self):
+        script = self.write("fault", "systemctl stop keepalived")
+        self.assert_steps(self.convert(1, instance("10.1.0.9", inside=f"notify_fault {script}")),
+                          "stop keepalived; vipgossip drain; }", "Keep the command", "undrain")
+
+    def advised_delays(self, text, inside="notify_backup {}", before=""):
+        said = self.convert(1, before + instance(
+            "10.1.0.9", inside=inside.replace("{}", str(self.write("role", text)))))
+        notes = said.partition("vipgossip: differences to review:")[2]
+        return set(re.findall(r"preempt_delay = (\w+)", notes))
+
+    def test_a_slow_backup_script_is_advised_a_delay_that_outlasts_it(self):
+        for text, wanted in (("sleep 2", "30s"), ("sleep 15; x; /bin/sleep 10s", "40s"),
+                             ("sleep 2m", "135s"), ("sleep $WAIT", "30s"),
+                             ("time.sleep(45)", "60s"), ("redis-cli SLAVEOF a 6379", "30s"),
+                             ("pgrep keepalived\nredis-cli replicaof a 6379", "30s"),
+                             ('mysql -e "START SLAVE"', "30s"), ("/usr/bin/pg_rewind", "30s")):
+            with self.subTest(text):
+                self.assertEqual(self.advised_delays(text), {wanted})
+        self.assertEqual(self.advised_delays("sleep 2", "notify {}"), {"30s"})
+        for text, inside in (("# sleep 5\necho going to sleep", "notify_backup {}"),
+                             ("redis-cli replicaof no one", "notify {}"),
+                             ("sleep 5", "notify_master {}"), ("sleep 5", "notify {}\nnopreempt"),
+                             ("sleep 5", "notify {}\npreempt_delay 60")):
+            with self.subTest((text, inside)):
+                self.assertEqual(self.advised_delays(text, inside), set())
+
+    def test_no_vip_is_advised_two_delays(self):
+        self.assertEqual(self.advised_delays("sleep 5", "notify {}\ntrack_script { c }",
+                                             self.stopping_check()), {"never"})
+        self.assertEqual(self.advised_delays("sleep 5", before=balancer(
+            (80, "notify_down 'killall keepalived'"))), {"never"})
+        self.assertEqual(self.advised_delays("sleep 5", "notify {}\nnotify_backup 'sleep 60'"),
+                         {"75s"})
+
+    def test_a_real_server_that_may_stop_keepalived_gets_a_check_per_port(self):
+        def checks(*servers, more=""):
+            text = instance("10.1.0.9") + balancer(*servers, more=more)
+            said = self.convert(1, text, text.replace("10.1.0.1 ", "10.1.0.2 "))
+            self.assertEqual(said.count("Run 'systemctl enable --now keepalived'.\n"), 2)
+            return re.findall(r'^    - Add this line to the result: (.*)', said, re.M)
+
+        def lines(*ports):
+            return [f'check "port-{port}" {{ tcp = "127.0.0.1:{port}" }}' for port in ports]
+
+        stops = f"notify_down {self.write('down', 'pkill keepalived')}"
+        logs = f"notify_down {self.write('log', 'logger down')}"
+        self.assertEqual(checks((3306, stops), (3306, stops), (80, stops)), lines(3306, 80))
+        self.assertEqual(checks((80, "notify_down '/bin/sh /absent/down.sh'")), lines(80))
+        self.assertEqual(checks((80, stops + "\nTCP_CHECK {\nconnect_port 81\n}")), lines(81))
+        self.assertEqual(checks(("", stops)), lines(8080))
+        self.assertEqual(checks((80, ""), more=stops.replace("notify", "quorum")), lines(80))
+        self.assertEqual(checks((80, logs), (81, "")), [])
+        self.assertEqual(checks((53, stops), more="protocol UDP"), [])
+        result = run("-", data=PLAIN.encode()).stdout
+        self.assertIsNone(refusal(result + lines(80)[0].encode()))
 
     def test_a_script_that_gets_backup_keeps_the_wait_of_keepalived(self):
         """keepalived 2.2.7 waits for 3 to 4 adverts, at priority 255 too if it had a fault."""
@@ -570,6 +671,14 @@ class Targets(unittest.TestCase):
         done = run("-", data=b"KEEPALIVED_VIRTUAL_IP=10.1.0.9\nKEEPALIVED_CHECK_IP=10.1.0.9\n"
                              b"KEEPALIVED_CHECK_PORT=80\n")
         self.assertIn(b"connects to the VIP 10.1.0.9", done.stderr)
+
+
+class Variables(unittest.TestCase):
+    def test_the_wait_for_a_notify_script_is_named_unless_the_default_delay_covers_it(self):
+        data = b"KEEPALIVED_VIRTUAL_IPS=10.1.0.9\nKEEPALIVED_NOTIFY=/bin/true\n"
+        self.assertNotIn(b"VIPGOSSIP_PREEMPT_DELAY", run("-", data=data).stderr)
+        self.assertIn(b"VIPGOSSIP_PREEMPT_DELAY=4s",
+                      run("-", data=data + b"KEEPALIVED_CHECK_PORT=80\n").stderr)
 
 
 class Mounts(unittest.TestCase):

@@ -8,6 +8,7 @@
  *
  * plan/: decides the content of the result, from the files of all hosts
  *   plan_write        prints it as vipgossip.conf
+ *   plan_balancer     what replaces a virtual_server
  *   plan_notify       notify scripts
  *   plan_election     groups, priorities and preemption
  *   plan_check        checks
@@ -15,8 +16,9 @@
  *   plan_route        routes
  *   plan_vip          VIPs
  *   plan_node         nodes
+ *   advice            what to change for scripts that stop keepalived, or that need time
  *   program           a script's command and user, or the built-in check that replaces it
- *   reliance          finds scripts that control keepalived itself
+ *   reliance          finds scripts that control keepalived itself, or rely on its wait
  *   words             splits a command as keepalived does
  *   plan              lookups that the steps share
  *
@@ -50,7 +52,9 @@
 #include "container/container_hosts.h"
 #include "keepalived/expand.h"
 #include "keepalived/keyword.h"
+#include "plan/advice.h"
 #include "plan/plan.h"
+#include "plan/plan_balancer.h"
 #include "plan/plan_check.h"
 #include "plan/plan_election.h"
 #include "plan/plan_network.h"
@@ -263,13 +267,15 @@ static void make_plan(struct plan *plan)
     plan_checks(plan);
     plan_priorities(plan);
     plan_notifies(plan);
+    plan_balancer(plan);
+    advice_add_notes(plan);
 }
 
 /* Returns true if an earlier note has the same text. Standard error shows each text once. */
 static bool is_duplicate_note(const struct notes *notes, const struct note *note)
 {
     for (const struct note *one = notes->first; one != note; one = one->next)
-        if (strcmp(one->text, note->text) == 0)
+        if (note_is_same(one, note))
             return true;
     return false;
 }
@@ -288,6 +294,8 @@ static void print_notes(const struct notes *notes, enum note_severity severity, 
             (void)fprintf(err, "  %s: %s\n", one->place.file, one->text);
         else
             (void)fprintf(err, "  %s\n", one->text);
+        for (unsigned i = 0; i < one->steps.count; i++)
+            (void)fprintf(err, "    - %s\n", one->steps.all[i]);
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include "text/utf8.h"
 
+#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -10,10 +11,27 @@
 #define TEXT_BYTES 1024
 #define NOTES_MAX  500 /* bounds the quadratic search for duplicates */
 
-static bool is_duplicate(const struct notes *notes, const struct note *what, const char *text)
+void note_step(struct note_steps *steps, const char *text)
+{
+    assert(steps->count < NOTE_STEPS_MAX);
+    if (text != NULL)
+        steps->all[steps->count++] = text;
+}
+
+bool note_is_same(const struct note *a, const struct note *b)
+{
+    if (strcmp(a->text, b->text) != 0 || a->steps.count != b->steps.count)
+        return false;
+    for (unsigned i = 0; i < a->steps.count; i++)
+        if (strcmp(a->steps.all[i], b->steps.all[i]) != 0)
+            return false;
+    return true;
+}
+
+static bool is_duplicate(const struct notes *notes, const struct note *note)
 {
     for (const struct note *one = notes->first; one != NULL; one = one->next)
-        if (one->subject == what->subject && strcmp(one->text, text) == 0)
+        if (one->subject == note->subject && note_is_same(one, note))
             return true;
     return false;
 }
@@ -39,15 +57,17 @@ static void clean(char *text)
 void note_add(struct notes *notes, const struct note *what, const char *format, ...)
 {
     char text[TEXT_BYTES];
+    struct note draft = *what;
     va_list arguments;
 
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
     clean(text);
+    draft.text = text;
     if ((notes->count >= NOTES_MAX &&
          (what->severity == NOTE_INFO || note_exists(notes, NOTE_REVIEW))) ||
-        is_duplicate(notes, what, text))
+        is_duplicate(notes, &draft))
         return;
     struct note *one = arena_alloc(notes->arena, sizeof(*one));
     if (one == NULL)

@@ -17,12 +17,21 @@ enum note_severity {
     NOTE_REVIEW, /* the result differs from keepalived, or needs an action: exit code 1 */
 };
 
+#define NOTE_STEPS_MAX 8
+
+/* What the operator should do, as a list. The texts must outlive the note, and quote no input. */
+struct note_steps {
+    const char *all[NOTE_STEPS_MAX];
+    unsigned count;
+};
+
 struct note {
     struct note *next;
     enum note_severity severity;
     struct place place;  /* line 0: the whole file; file NULL: no particular file */
     const void *subject; /* the node or VIP concerned; NULL: the whole result */
     const char *text;
+    struct note_steps steps;
 };
 
 struct notes {
@@ -37,7 +46,13 @@ struct notes {
 #define REVIEW_OF(what) (&(struct note){.severity = NOTE_REVIEW, .subject = (what)})
 #define INFO_AT(...)    (&(struct note){.severity = NOTE_INFO, .place = __VA_ARGS__})
 
-/* Adds a note, unless its subject already has one with the same text. */
+/* Appends a step, unless `text` is NULL. */
+void note_step(struct note_steps *steps, const char *text);
+
+/* Returns true if both notes have the same text and the same steps. */
+bool note_is_same(const struct note *a, const struct note *b);
+
+/* Adds a note, unless its subject already has the same one. */
 void note_add(struct notes *notes, const struct note *what, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

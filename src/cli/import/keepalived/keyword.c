@@ -10,7 +10,7 @@
 #include <string.h>
 
 enum handling {
-    CONVERTED, /* another module converts it, or it has no effect on behaviour */
+    CONVERTED, /* another module converts or reports it, or it has no effect on behaviour */
     INFO,      /* gets a NOTE_INFO */
     REVIEW,    /* gets a NOTE_REVIEW */
     DELAY,     /* the same, followed by the unit's lines for a delay of that many seconds */
@@ -38,20 +38,19 @@ struct keyword {
 #define WHY_IPVS_SYNC    "not converted. Run 'ipvsadm --start-daemon' on every node."
 #define WHY_PROCESS_OPTION \
     "not converted. The check passes if any process has the name; use exec for more."
-#define WHY_SERVERS                                                                             \
-    "not converted, because vipgossip does no load balancing. Use HAProxy or ipvsadm, or keep " \
-    "keepalived for these sections only."
 #define WHY_SERVER_OPTION "not needed without virtual_server."
-#define WHY_HOST_SETTING  "not converted. Move it to the network configuration of the host."
+#define WHY_HOST_SETTING                                                                      \
+    "not converted. Move it to the network configuration of the host. keepalived removes it " \
+    "when it stops, so apply that configuration as soon as 'prepare' or 'finish' has stopped it."
 #define WHY_START_DELAY                                                                   \
     "not converted. To delay every start, run 'systemctl edit vipgossipd' and add under " \
     "[Service]:"
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */
 static const struct keyword sections[] = {
-    {"virtual_server", REVIEW, WHY_SERVERS},
-    {"virtual_server_group", REVIEW, WHY_SERVERS},
-    {"local_address_group", REVIEW, WHY_SERVERS},
+    {"virtual_server", CONVERTED, NULL},
+    {"virtual_server_group", CONVERTED, NULL},
+    {"local_address_group", CONVERTED, NULL},
     {"SSL", INFO, WHY_SERVER_OPTION},
     {"net_namespace_ipvs", INFO, WHY_SERVER_OPTION},
     {"static_ipaddress", REVIEW, WHY_HOST_SETTING},
@@ -80,9 +79,11 @@ static const struct keyword globals[] = {
     {"default_interface", CONVERTED, NULL},
     {"vrrp_garp_master_refresh", CONVERTED, NULL},
     {"startup_script", REVIEW,
-     "not converted. Set ExecStartPre= with 'systemctl edit vipgossipd'."},
+     "not converted. Set ExecStartPre=+SCRIPT with 'systemctl edit vipgossipd'. The + runs it as "
+     "root."},
     {"shutdown_script", REVIEW,
-     "not converted. Set ExecStopPost= with 'systemctl edit vipgossipd'."},
+     "not converted. Set ExecStopPost=+SCRIPT with 'systemctl edit vipgossipd'. The + runs it as "
+     "root."},
     {"lvs_sync_daemon", REVIEW, WHY_IPVS_SYNC},
     {"notify_fifo", REVIEW, WHY_FIFO},
     {"vrrp_notify_fifo", REVIEW, WHY_FIFO},

@@ -69,6 +69,7 @@ struct plan_check {
     bool rises_at_start;
     bool accepts_any_status;
     bool is_insecure;
+    bool may_stop;  /* its script may stop keepalived */
     uint32_t vips;  /* bit per VIP */
     uint64_t nodes; /* bit per node whose file has this check for these VIPs */
 };
@@ -101,7 +102,8 @@ struct plan {
     unsigned check_count;
     struct plan_notify notifies[CONF_NOTIFIES_MAX];
     unsigned notify_count;
-    int64_t interval_ms; /* the shortest advert_int */
+    struct plan_script *scripts; /* those that need advice (advice.h) */
+    int64_t interval_ms;         /* the shortest advert_int */
     bool intervals_differ;
 };
 

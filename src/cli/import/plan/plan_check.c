@@ -10,6 +10,7 @@
 #include "plan/plan_check.h"
 
 #include "keepalived/keyword.h"
+#include "plan/advice.h"
 #include "plan/program.h"
 
 #include "script/script.h"
@@ -159,6 +160,14 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
     if (!program_read(plan, &site, &program))
         return false;
     read_timing(plan, track->definition, ret);
+    advice_record(plan, &program,
+                  &(struct script_use){
+                      .role = SCRIPT_CHECK,
+                      .statement = site.statement,
+                      .vips = UINT32_C(1) << track->vip,
+                      .has_weight = track->weight != 0,
+                      .timeout_ms = value_clamp(ret->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS)});
+    ret->may_stop = program_may_stop(&program);
     ret->values = ret->exec = program.exec;
     if (builtin_find(plan->arena, &program.words, &builtin)) {
         use_builtin(plan, &builtin, ret);

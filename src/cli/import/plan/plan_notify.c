@@ -2,6 +2,7 @@
 /* Converts notify scripts. Each is attached to the first VIP of its instance or sync group. */
 #include "plan/plan_notify.h"
 
+#include "plan/advice.h"
 #include "plan/program.h"
 
 #include <string.h>
@@ -34,6 +35,7 @@ static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, 
 {
     const struct unit *section = section_of(plan, slot, slot->vip, node);
     struct plan_notify ret = {.vip = slot->vip, .when = states[slot->kind]};
+    const bool gets_backup = slot->kind == NOTIFY_BACKUP || slot->kind == NOTIFY_ANY;
     struct program_site site = {.node = node};
     struct program program;
 
@@ -44,6 +46,10 @@ static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, 
     if (site.statement == NULL || !program_read(plan, &site, &program))
         return ret;
     program_note_user(plan, &program, &site.statement->place);
+    advice_record(plan, &program,
+                  &(struct script_use){.role = SCRIPT_NOTIFY,
+                                       .statement = site.statement,
+                                       .backup_vips = (uint32_t)gets_backup << slot->vip});
     ret.user = program.user;
     ret.exec = program.exec;
     if (ret.when == NULL) {

@@ -71,16 +71,19 @@ static void write_list(FILE *out, const char *key, const char *const *texts, uns
     (void)fprintf(out, "%s", count > 0 ? "}\n" : "");
 }
 
-static void write_comment(FILE *out, const char *indent, const char *text)
+/* Wraps the text. Its first line begins with `bullet`, and the others are indented as far. */
+static void write_item(FILE *out, const char *indent, const char *bullet, const char *text)
 {
     static const char blanks[] = " \t\n\r\v\f";
+    const int width = (int)strlen(bullet);
     size_t column = 0;
 
     while (*text != '\0') {
         const size_t length = strcspn(text, blanks);
         if (column == 0 || column + 1 + length > COLUMNS_MAX) {
-            (void)fprintf(out, "%s%s#", column > 0 ? "\n" : "", indent);
-            column = strlen(indent) + 1;
+            (void)fprintf(out, "%s%s#%*s", column > 0 ? "\n" : "", indent, width,
+                          column > 0 ? "" : bullet);
+            column = strlen(indent) + 1 + (size_t)width;
         }
         (void)fprintf(out, " %.*s", (int)length, text);
         column += 1 + length;
@@ -90,8 +93,15 @@ static void write_comment(FILE *out, const char *indent, const char *text)
         (void)fputc('\n', out);
 }
 
+static void write_comment(FILE *out, const char *indent, const char *text)
+{
+    write_item(out, indent, "", text);
+}
+
 static void write_notes(const struct plan *plan, FILE *out, const void *subject)
 {
+    const char *indent = subject != NULL ? "    " : "";
+
     for (const struct note *one = plan->notes->first; one != NULL; one = one->next) {
         if (one->subject != subject)
             continue;
@@ -102,7 +112,9 @@ static void write_notes(const struct plan *plan, FILE *out, const void *subject)
                           arena_format(plan->arena, "%s:%d: %s", one->place.file, one->place.line,
                                        one->text));
         else
-            write_comment(out, subject != NULL ? "    " : "", one->text);
+            write_comment(out, indent, one->text);
+        for (unsigned i = 0; i < one->steps.count; i++)
+            write_item(out, indent, "   -", one->steps.all[i]);
     }
 }
 

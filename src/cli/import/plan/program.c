@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "plan/program.h"
 
-#include "plan/reliance.h"
-
 #include "common/array.h"
 #include "conf/conf.h"
 #include "script/ping.h"
@@ -113,32 +111,33 @@ static void note_shell_syntax(struct plan *plan, const struct program_site *site
             path);
 }
 
-static void note_reliance(struct plan *plan, const struct program_site *site,
-                          const struct program *program)
+const char *program_script(const struct program *program)
 {
-    const struct note what = {.severity = NOTE_REVIEW, .place = site->statement->place};
-    const struct reliance found = reliance_find(plan->arena, &program->words, what.place.file);
-    const char *path = program->words.all[0];
-    const char *remedy = site->is_check
-                             ? "Where it stops keepalived, exit with status 1 instead: the "
-                               "node then releases the VIP until the check passes again."
-                             : "Where it stops keepalived to release the VIP, run 'vipgossip "
-                               "drain' instead.";
+    const struct words *words = &program->words;
+    const bool is_argument =
+        value_is_in("sh bash ", program_name(words)) && words_at(words, 1)[0] == '/';
 
-    if (found.is_found)
-        note_add(plan->notes, &what,
-                 "%.200s mentions keepalived, which no longer runs after the migration. Remove any "
-                 "command that stops, starts or looks for keepalived. %s",
-                 found.place.file != NULL
-                     ? arena_format(plan->arena, "%s:%d", found.place.file, found.place.line)
-                     : site->statement->text,
-                 remedy);
-    else if (site->is_check && program->user != NULL && !found.is_read && path[0] == '/' &&
-             access(path, R_OK) < 0)
-        note_add(plan->notes, &what,
-                 "%.80s cannot be read here. If it stops keepalived to cause a failover, make it "
-                 "exit with status 1 instead.",
-                 path);
+    return words_at(words, is_argument ? 1 : 0);
+}
+
+bool program_search(struct plan *plan, const struct statement *statement, struct program *ret)
+{
+    struct words line;
+
+    *ret = (struct program){0};
+    if (!words_split(plan->arena, statement->text, &line) ||
+        !words_split(plan->arena, words_at(&line, 1), &ret->words) || ret->words.count == 0)
+        return false;
+    const char *path = program_script(ret);
+
+    ret->reliance = reliance_find(plan->arena, &ret->words, statement->place.file);
+    ret->is_suspect = !ret->reliance.is_read && path[0] == '/' && access(path, R_OK) < 0;
+    return true;
+}
+
+bool program_may_stop(const struct program *program)
+{
+    return program->reliance.is_found || program->is_suspect;
 }
 
 bool program_read(struct plan *plan, const struct program_site *site, struct program *ret)
@@ -146,9 +145,8 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
     const struct note what = {.severity = NOTE_REVIEW, .place = site->statement->place};
     struct words line;
 
-    *ret = (struct program){0};
-    if (!words_split(plan->arena, site->statement->text, &line) ||
-        !words_split(plan->arena, words_at(&line, 1), &ret->words) || ret->words.count == 0) {
+    if (!program_search(plan, site->statement, ret) ||
+        !words_split(plan->arena, site->statement->text, &line)) {
         note_add(plan->notes, &what,
                  "%.80s: not converted. The command is empty or too long, or has an unclosed quote "
                  "or a control character. Put it into a script.",
@@ -174,7 +172,7 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
     ret->runs_ping = ret->exec != NULL && ping_is_run_by(ret->exec);
     if (ret->runs_ping || (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words)))
         ret->user = plan_name(plan->arena, user)[0] != '\0' ? plan_name(plan->arena, user) : "root";
-    note_reliance(plan, site, ret);
+    ret->is_suspect &= site->is_check && ret->user != NULL;
     return ret->exec != NULL;
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "plan/plan.h"
+#include "plan/reliance.h"
 #include "plan/words.h"
 
 #include <stdint.h>
@@ -23,7 +24,18 @@ struct program {
     const char **exec;  /* the command for vipgossip.conf, with an absolute path */
     const char *user;   /* NULL: the program needs no privileges */
     bool runs_ping;
+    struct reliance reliance;
+    bool is_suspect; /* it cannot be read here, and scripts of its kind often stop keepalived */
 };
+
+/* Splits the command of `statement`, and searches its scripts. Returns false if it cannot be split.
+ * Fills in neither `exec` nor `user`. */
+bool program_search(struct plan *plan, const struct statement *statement, struct program *ret);
+
+/* Returns the script that the command runs, directly or in a shell, or else its program. */
+const char *program_script(const struct program *program);
+
+bool program_may_stop(const struct program *program);
 
 /* Converts a script. Returns false, after adding a note, if keepalived would not run it or it
  * cannot be converted. */

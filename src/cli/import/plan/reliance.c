@@ -6,9 +6,13 @@
  * The search only looks at words, so it may report false positives. Every mention of keepalived
  * counts, except in a comment, in a message, after `grep -v`, or in the path of a script or log. So
  * does any use of a variable whose value mentions keepalived.
+ *
+ * The same search finds scripts that sleep or start a replication. Their node must not take a VIP
+ * before they are done.
  */
 #include "plan/reliance.h"
 
+#include "base/input.h"
 #include "base/local_host.h"
 #include "base/value.h"
 
@@ -18,6 +22,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -25,6 +30,7 @@
 #define SCRIPT_BYTES_MAX ((size_t)256 * 1024)
 #define VARIABLES_MAX    16
 #define WORD_BYTES       256
+#define SLEEP_MAX_MS     3600000
 
 /* Words that may precede a program name or an assignment. */
 #define SHELL_PREFIXES \
@@ -33,9 +39,14 @@
 #define PRINT_PROGRAMS "echo printf print logger log mail mailx sendmail wall curl wget tee "
 /* A path named "keepalived" in one of these directories is data, not the program or service. */
 #define DATA_DIRECTORIES "etc log lib libexec share opt tmp "
+/* Commands of Redis and PostgreSQL, and pairs of words of MySQL, that start a replication. */
+#define REPLICATION_WORDS                                                                \
+    "slaveof replicaof pg_basebackup pg_rewind start-slave start-replica change-master " \
+    "change-replication "
 
 struct search {
     struct arena *arena;
+    struct reliance result;
     const char *scripts[SCRIPTS_MAX]; /* queue of scripts to read */
     unsigned script_count;
     unsigned named_count;                      /* how many the command names directly */
@@ -74,7 +85,7 @@ static void add_path(struct search *search, const char *path)
 {
     struct stat status;
 
-    if (value_is_among(search->scripts, search->script_count, path))
+    if (include_is_same(path, search->scripts, search->script_count))
         return;
     /* Skip files of size 0: files in /proc report that size, and reading some of them blocks. */
     if (search->script_count < SCRIPTS_MAX && stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
@@ -246,11 +257,52 @@ static size_t scan_separator(struct command *command, const char *at)
     return 1;
 }
 
+/* Returns the length of "sleep WORD", or 0 if that is not known. */
+static int64_t parse_sleep(struct arena *arena, const char *word)
+{
+    const int64_t ms = value_ms(arena, word, 0);
+
+    return ends_with(word, "m") ? ms * 60 : ms;
+}
+
+static bool starts_replication(const char *previous, const char *word, const char *rest)
+{
+    char pair[2 * WORD_BYTES];
+
+    (void)snprintf(pair, sizeof(pair), "%s-%s", previous, value_base_name(word));
+    for (char *at = pair; *at != '\0'; at++)
+        *at = (char)tolower((unsigned char)*at);
+    const char *alone = pair + strlen(previous) + 1;
+
+    /* "replicaof no one" ends a replication. */
+    return (value_is_in(REPLICATION_WORDS, alone) || value_is_in(REPLICATION_WORDS, pair)) &&
+           strncasecmp(rest, " no one", strlen(" no one")) != 0;
+}
+
+static bool is_sleep(const char *word)
+{
+    return strcmp(value_base_name(word), "sleep") == 0 || strcmp(word, "time.sleep") == 0;
+}
+
+/* Notes a word that takes time, or restarts keepalived. `rest` is the text after the word. */
+static void scan_effect(struct search *search, const char *previous, const char *word,
+                        const char *rest)
+{
+    struct reliance *result = &search->result;
+
+    result->is_slow |= is_sleep(word) || starts_replication(previous, word, rest);
+    if (is_sleep(previous) && result->sleep_ms < SLEEP_MAX_MS)
+        result->sleep_ms += parse_sleep(search->arena, word);
+    result->restarts |= (strcmp(previous, "restart") == 0 && is_mention(search, word)) ||
+                        (strcmp(word, "restart") == 0 && is_mention(search, previous));
+}
+
 /* Returns the line of the first mention of keepalived that may matter, or 0. */
 static int search_text(struct search *search, const char *text, const char *file)
 {
     struct command command = {.role = ROLE_PROGRAM};
     int line = 1;
+    int ret = 0;
 
     for (const char *at = text; *at != '\0';) {
         const size_t length = word_length(at);
@@ -268,13 +320,15 @@ static int search_text(struct search *search, const char *text, const char *file
         }
         (void)snprintf(word, sizeof(word), "%.*s", (int)length, at);
         at += length;
-        if (scan_word(search, &command, word, *at))
-            return line;
-        (void)snprintf(command.previous, sizeof(command.previous), "%s", word);
-        if (command.role != ROLE_MESSAGE)
+        if (scan_word(search, &command, word, *at) && ret == 0)
+            ret = line;
+        if (command.role != ROLE_MESSAGE) {
+            scan_effect(search, command.previous, word, at);
             add_script(search, word, file);
+        }
+        (void)snprintf(command.previous, sizeof(command.previous), "%s", word);
     }
-    return 0;
+    return ret;
 }
 
 /* Reads script number `index` into `text`. Returns false for a binary or a data file. */
@@ -290,11 +344,25 @@ static bool read_script(const struct search *search, unsigned index, char *text)
             ends_with(path, ".py"));
 }
 
+static void search_script(struct search *search, const char *text, const char *file)
+{
+    struct reliance *result = &search->result;
+    const bool was_slow = result->is_slow;
+    const int line = search_text(search, text, file);
+
+    result->is_read = true;
+    if (line != 0 && !result->is_found) {
+        result->is_found = true;
+        result->place = (struct place){file, line};
+    }
+    if (result->is_slow && !was_slow)
+        result->slow_file = file;
+}
+
 struct reliance reliance_find(struct arena *arena, const struct words *command,
                               const char *configuration)
 {
     struct search search = {.arena = arena};
-    struct reliance ret = {.is_found = false};
     const char *program = local_find_program(arena, words_at(command, 0));
     const char *line = "";
 
@@ -302,16 +370,15 @@ struct reliance reliance_find(struct arena *arena, const struct words *command,
         line = arena_format(arena, "%s %s", line, command->all[i]);
     if (program != NULL)
         add_path(&search, program);
-    ret.is_found = search_text(&search, line, configuration) != 0;
+    const bool is_inline = search_text(&search, line, configuration) != 0;
+
+    search.result.is_found = is_inline;
     search.named_count = search.script_count;
 
     char *text = malloc(SCRIPT_BYTES_MAX + 1);
-    for (unsigned i = 0; text != NULL && i < search.script_count && !ret.is_found; i++) {
-        if (!read_script(&search, i, text))
-            continue;
-        const int found = search_text(&search, text, search.scripts[i]);
-        ret = (struct reliance){found != 0, {search.scripts[i], found}, .is_read = true};
-    }
+    for (unsigned i = 0; text != NULL && i < search.script_count; i++)
+        if (read_script(&search, i, text))
+            search_script(&search, text, search.scripts[i]);
     free(text);
-    return ret;
+    return search.result;
 }

@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: MIT
+/*
+ * keepalived runs the same script files until `migrate finish`, and again after a rollback. Every
+ * edit that is advised here must therefore work under both daemons.
+ */
+#include "plan/advice.h"
+
+#include "common/bits.h"
+
+#include <string.h>
+
+/* The advised delay outlasts the sleeps of a script by COPY_MS. */
+#define COPY_MS          15000
+#define ADVISED_LEAST_MS 30000
+
+#define STEP_KEEP \
+    "Keep the command itself, which keepalived needs until 'finish' and for a rollback."
+
+/* All uses of one script in one role. */
+struct plan_script {
+    struct plan_script *next;
+    const char *name; /* its path, or the place where it mentions keepalived */
+    struct program program;
+    struct script_use use;
+};
+
+static bool is_inline(const struct program *program)
+{
+    return program->reliance.is_found && program->reliance.place.file == NULL;
+}
+
+static const char *name_of(struct plan *plan, const struct program *program,
+                           const struct script_use *use)
+{
+    const struct place *place = &program->reliance.place;
+
+    if (is_inline(program))
+        return use->statement->text;
+    return program->reliance.is_found ? arena_format(plan->arena, "%s:%d", place->file, place->line)
+                                      : program_script(program);
+}
+
+static bool is_same(const struct plan_script *script, const char *name,
+                    const struct program *program, const struct script_use *use)
+{
+    const struct reliance *a = &script->program.reliance;
+    const struct reliance *b = &program->reliance;
+
+    /* Two commands may begin with the same interpreter. */
+    return script->use.role == use->role && strcmp(script->name, name) == 0 &&
+           a->is_slow == b->is_slow && a->sleep_ms == b->sleep_ms;
+}
+
+void advice_record(struct plan *plan, const struct program *program, const struct script_use *use)
+{
+    if (!program_may_stop(program) && !program->reliance.is_slow)
+        return;
+    const char *name = name_of(plan, program, use);
+    struct plan_script **at = &plan->scripts;
+
+    while (*at != NULL && !is_same(*at, name, program, use))
+        at = &(*at)->next;
+    if (*at == NULL) {
+        *at = arena_alloc(plan->arena, sizeof(**at));
+        if (*at != NULL)
+            **at = (struct plan_script){.name = name, .program = *program, .use = *use};
+        return;
+    }
+    struct script_use *all = &(*at)->use;
+
+    all->vips |= use->vips;
+    all->backup_vips |= use->backup_vips;
+    all->has_weight |= use->has_weight;
+    all->timeout_ms = value_clamp(use->timeout_ms, 0, all->timeout_ms);
+}
+
+bool advice_has_mention(const struct plan *plan)
+{
+    for (const struct plan_script *one = plan->scripts; one != NULL; one = one->next)
+        if (one->program.reliance.is_found)
+            return true;
+    return false;
+}
+
+/* --- scripts that stop keepalived --- */
+
+static bool keeps_a_weight(const struct plan *plan)
+{
+    for (unsigned i = 0; i < plan->check_count; i++)
+        if (plan->checks[i].weight != 0 && !plan->checks[i].may_stop)
+            return true;
+    return false;
+}
+
+const char *advice_stay_away(const struct plan *plan)
+{
+    bool preempts = false;
+
+    for (unsigned i = 0; i < plan->vip_count; i++)
+        preempts |= plan_preempts(&plan->vips[i]);
+    if (!preempts)
+        return NULL;
+    return arena_format(
+        plan->arena,
+        "For a database, set preempt_delay = never in its vip section, or a "
+        "repaired node takes the VIP back with old data.%s",
+        keeps_a_weight(plan) ? " A check that only changes the priority then moves no VIP." : "");
+}
+
+static bool moves_every_vip(const struct plan *plan, uint32_t checked)
+{
+    uint32_t moved = 0;
+
+    EACH_BIT (i, checked)
+        for (unsigned j = 0; j < plan->vip_count; j++)
+            moved |= (uint32_t)plan_move_together(&plan->vips[i], &plan->vips[j]) << j;
+    return (unsigned)__builtin_popcount(moved) == plan->vip_count;
+}
+
+static void add_check_steps(const struct plan *plan, const struct plan_script *script,
+                            struct note_steps *steps)
+{
+    const bool is_in_result = is_inline(&script->program);
+
+    note_step(steps, arena_format(plan->arena,
+                                  "%s 'exit 1' after that command, as in: "
+                                  "{ systemctl stop keepalived; exit 1; }",
+                                  is_in_result ? "In the result, add" : "Add"));
+    if (!is_in_result)
+        note_step(steps, STEP_KEEP);
+    if (script->use.has_weight) {
+        note_step(steps, "Delete this check's weight line from the result, or a failure only "
+                         "lowers the priority.");
+        note_step(steps, arena_format(plan->arena,
+                                      "Test the script: a healthy run must now exit 0 within %s.",
+                                      value_duration(plan->arena, script->use.timeout_ms)));
+    }
+    if (!moves_every_vip(plan, script->use.vips))
+        note_step(steps, "Delete this check's vip line from the result, because a stopped "
+                         "keepalived released every VIP.");
+    note_step(steps, advice_stay_away(plan));
+}
+
+static void add_notify_steps(const struct plan_script *script, struct note_steps *steps)
+{
+    if (is_inline(&script->program)) {
+        note_step(steps, "In the result, run 'vipgossip drain' instead.");
+    } else {
+        note_step(steps, "Add a drain to that command, as in: "
+                         "{ systemctl stop keepalived; vipgossip drain; }");
+        note_step(steps, STEP_KEEP);
+    }
+    note_step(steps, "Run 'vipgossip undrain' once such a node is repaired. A drain outlasts a "
+                     "reboot.");
+}
+
+static void note_stop(struct plan *plan, const struct plan_script *script)
+{
+    const struct reliance *found = &script->program.reliance;
+    struct note what = {.severity = NOTE_REVIEW, .place = script->use.statement->place};
+
+    if (script->use.role == SCRIPT_CHECK)
+        add_check_steps(plan, script, &what.steps);
+    else
+        add_notify_steps(script, &what.steps);
+    if (found->restarts)
+        note_step(&what.steps, "Treat a restart as a stop, and change it to 'systemctl try-restart "
+                               "keepalived', which starts no stopped keepalived.");
+    if (found->is_found)
+        note_add(plan->notes, &what,
+                 "%.200s mentions keepalived, which no longer runs after the migration. Remove any "
+                 "command that starts or looks for keepalived. Where it stops keepalived:",
+                 script->name);
+    else
+        note_add(plan->notes, &what,
+                 "%.80s cannot be read here. If it stops keepalived:", script->name);
+}
+
+/* --- scripts that need time --- */
+
+static int64_t delay_needed_by(const struct plan_script *script)
+{
+    return value_clamp(script->program.reliance.sleep_ms + COPY_MS, ADVISED_LEAST_MS, DELAY_MAX_MS);
+}
+
+/* Returns the same advice for all slow scripts, so that no VIP is advised two delays. */
+static const char *advise_delay(const struct plan *plan)
+{
+    int64_t longest_ms = 0;
+
+    for (const struct plan_script *one = plan->scripts; one != NULL; one = one->next) {
+        if (one->use.role != SCRIPT_NOTIFY && program_may_stop(&one->program))
+            return advice_stay_away(plan);
+        if (one->use.backup_vips != 0 && delay_needed_by(one) > longest_ms)
+            longest_ms = delay_needed_by(one);
+    }
+    return arena_format(plan->arena,
+                        "Raise the delay in its vip section, so that it outlasts the script and a "
+                        "full copy of the data. Begin with: preempt_delay = %s",
+                        value_duration(plan->arena, longest_ms));
+}
+
+static void note_slow(struct plan *plan, const struct plan_script *script, const char *advice)
+{
+    const char *file = script->program.reliance.slow_file;
+
+    EACH_BIT (i, script->use.backup_vips) {
+        const struct plan_vip *vip = &plan->vips[i];
+
+        if (plan_preempts(vip) && vip->preempt_delay_ms < delay_needed_by(script))
+            note_add(plan->notes, REVIEW_AT(script->use.statement->place),
+                     "%.200s gets BACKUP, and sleeps or starts a replication. A returning node "
+                     "takes VIP %s after %s even if that has not finished, so writes can be lost. "
+                     "%s",
+                     file != NULL ? file : script->use.statement->text, vip->name,
+                     value_duration(plan->arena, vip->preempt_delay_ms), advice);
+    }
+}
+
+/* The daemon does not add keepalived's wait to what the variables say. */
+static void note_variables(struct plan *plan, const struct plan_vip *vip)
+{
+    if (plan->hosts[0].is_container && vip->backup_wait_ms > 0 &&
+        vip->backup_wait_ms == vip->preempt_delay_ms)
+        note_add(plan->notes, REVIEW_OF(NULL),
+                 "If you use the variables instead of this file, set VIPGOSSIP_PREEMPT_DELAY=%s. "
+                 "keepalived leaves a notify script that time before it preempts.",
+                 value_duration(plan->arena, vip->backup_wait_ms));
+}
+
+void advice_add_notes(struct plan *plan)
+{
+    const char *delay = advise_delay(plan);
+
+    for (const struct plan_script *one = plan->scripts; one != NULL; one = one->next) {
+        if (one->use.role != SCRIPT_OF_SERVER && program_may_stop(&one->program))
+            note_stop(plan, one);
+        if (one->program.reliance.is_slow)
+            note_slow(plan, one, delay);
+    }
+    for (unsigned i = 0; i < plan->vip_count; i++)
+        note_variables(plan, &plan->vips[i]);
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: MIT
+/*
+ * advice: what to change for scripts that stop keepalived, or that need time before their node may
+ * hold a VIP. The steps depend on the whole result, so the scripts are recorded first.
+ */
+#pragma once
+
+#include "plan/plan.h"
+#include "plan/program.h"
+
+enum script_role {
+    SCRIPT_CHECK,
+    SCRIPT_NOTIFY,
+    SCRIPT_OF_SERVER, /* the notify_down of a real_server, which plan_balancer reports */
+};
+
+/* How the configuration uses a script. */
+struct script_use {
+    enum script_role role;
+    const struct statement *statement;
+    uint32_t vips;        /* bit per VIP that a check applies to */
+    uint32_t backup_vips; /* bit per VIP for which the script gets BACKUP */
+    bool has_weight;
+    int64_t timeout_ms; /* of a check */
+};
+
+/* Records one use of a script. */
+void advice_record(struct plan *plan, const struct program *program, const struct script_use *use);
+
+/* Returns true if a recorded script mentions keepalived. */
+bool advice_has_mention(const struct plan *plan);
+
+/* Returns the step that keeps a repaired database away, as a stopped keepalived did, or NULL if no
+ * VIP preempts. */
+const char *advice_stay_away(const struct plan *plan);
+
+/* Adds the notes about the recorded scripts. Call it after plan_priorities(). */
+void advice_add_notes(struct plan *plan);

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Many database pairs have a virtual_server only for its health check: its one real_server is the
+ * host itself, and notify_down stops keepalived. Those need a check instead of a load balancer.
+ */
+#include "plan/plan_balancer.h"
+
+#include "plan/advice.h"
+
+#include <string.h>
+
+#define PORT_MAX 65535
+
+/* The ports that already have a note. */
+struct noted_ports {
+    int all[CHECKS_MAX];
+    unsigned count;
+};
+
+static bool is_keyword(const struct statement *statement, const char *keyword)
+{
+    return strcmp(statement->words[0], keyword) == 0;
+}
+
+/* Returns the first statement of the block whose keyword is in `keywords`, or NULL. */
+static const struct statement *find_child(const struct statement *block, const char *keywords)
+{
+    const struct statement *one = block != NULL ? block->child : NULL;
+
+    while (one != NULL && !value_is_in(keywords, one->words[0]))
+        one = one->next;
+    return one;
+}
+
+/* Returns the TCP port that keepalived tests on the real server, or 0 if there is none. */
+static int find_port(struct arena *arena, const struct statement *server)
+{
+    const struct statement *checker = find_child(server, "TCP_CHECK HTTP_GET SSL_GET SMTP_CHECK ");
+    const struct statement *own = find_child(checker, "connect_port ");
+    const struct statement *protocol = find_child(server->parent, "protocol ");
+    int port = own != NULL ? value_number(arena, tree_word(own, 1), 0) : 0;
+
+    if (checker == NULL && protocol != NULL && strcmp(tree_word(protocol, 1), "TCP") != 0)
+        return 0;
+    if (port == 0)
+        port = value_number(arena, tree_word(server, 2), 0);
+    if (port == 0 && !value_is_in("fwmark group ", tree_word(server->parent, 1)))
+        port = value_number(arena, tree_word(server->parent, 2), 0);
+    return port > 0 && port <= PORT_MAX ? port : 0;
+}
+
+/* Returns true if the port is new. */
+static bool add_port(struct noted_ports *ports, int port)
+{
+    for (unsigned i = 0; i < ports->count; i++)
+        if (ports->all[i] == port)
+            return false;
+    if (ports->count == CHECKS_MAX)
+        return false;
+    ports->all[ports->count++] = port;
+    return true;
+}
+
+/* The check uses the loopback address, so that one line suits every host. */
+static void add_check_steps(struct arena *arena, const struct statement *server, int port,
+                            struct note_steps *steps)
+{
+    const struct statement *deeper = find_child(server, "HTTP_GET SSL_GET SMTP_CHECK MISC_CHECK ");
+    const bool is_v6 = strchr(tree_word(server, 1), ':') != NULL;
+    const char *loopback = is_v6 ? "[::1]" : "127.0.0.1";
+
+    if (port == 0) {
+        note_step(steps, "Add a check of that service to the result, with dns, process or exec.");
+        return;
+    }
+    note_step(steps,
+              arena_format(arena,
+                           "Add this line to the result: check \"port-%d\" { tcp = \"%s:%d\" }",
+                           port, loopback, port));
+    note_step(steps, arena_format(arena,
+                                  "If the service does not listen on %s, use each host's own "
+                                  "address instead.",
+                                  loopback));
+    if (deeper != NULL)
+        note_step(steps, arena_format(arena,
+                                      "%s tested more than the port. To do so too, use http or "
+                                      "exec instead of tcp.",
+                                      deeper->words[0]));
+}
+
+/* `script` is the server's notify_down, the quorum_down of its virtual_server, or NULL. */
+static void note_script(struct plan *plan, const struct statement *server,
+                        const struct statement *script, struct noted_ports *ports)
+{
+    const int port = find_port(plan->arena, server);
+    struct note what = {.severity = NOTE_REVIEW};
+    struct program program;
+
+    if (script == NULL || !program_search(plan, script, &program) || !program_may_stop(&program))
+        return;
+    advice_record(plan, &program,
+                  &(struct script_use){.role = SCRIPT_OF_SERVER, .statement = script});
+    if (!add_port(ports, port))
+        return;
+    what.place = script->place;
+    add_check_steps(plan->arena, server, port, &what.steps);
+    note_step(&what.steps, advice_stay_away(plan));
+    note_add(plan->notes, &what,
+             "%s: not converted. If it stops keepalived to move the VIP, a dead service now keeps "
+             "the VIP. In that case:",
+             script->words[0]);
+}
+
+static void note_servers(struct plan *plan, const struct statement *section,
+                         struct noted_ports *ports)
+{
+    for (const struct statement *server = section->child; server != NULL; server = server->next) {
+        if (!is_keyword(server, "real_server"))
+            continue;
+        note_script(plan, server, find_child(server, "notify_down "), ports);
+        note_script(plan, server, find_child(section, "quorum_down "), ports);
+    }
+}
+
+static void note_balancing(struct plan *plan, const struct statement *section)
+{
+    struct note what = {.severity = NOTE_REVIEW, .place = section->place};
+
+    if (plan->vip_count == 0) {
+        note_add(plan->notes, &what, "%s: not converted, because vipgossip does no load balancing.",
+                 section->words[0]);
+        return;
+    }
+    note_step(&what.steps, "Copy /etc/keepalived to another place. A rollback needs that copy.");
+    note_step(&what.steps, "Remove the vrrp_instance and vrrp_sync_group sections.");
+    if (advice_has_mention(plan))
+        note_step(&what.steps, "Remove the commands that stop keepalived from your scripts.");
+    note_step(&what.steps, "Run 'systemctl enable --now keepalived'.");
+    note_add(plan->notes, &what,
+             "%s: not converted, because vipgossip does no load balancing. Balancing ends with the "
+             "migration. If you need it, set up HAProxy first, or do this on each host once all "
+             "have run 'finish':",
+             section->words[0]);
+}
+
+void plan_balancer(struct plan *plan)
+{
+    const struct statement *first = NULL;
+    struct noted_ports ports = {.count = 0};
+
+    for (unsigned i = 0; i < plan->host_count; i++) {
+        const struct statement *root = plan->hosts[i].root;
+
+        if (first == NULL)
+            first = find_child(root, "virtual_server virtual_server_group local_address_group ");
+        for (const struct statement *one = root->child; one != NULL; one = one->next)
+            if (is_keyword(one, "virtual_server"))
+                note_servers(plan, one, &ports);
+    }
+    if (first != NULL)
+        note_balancing(plan, first);
+}

@@ -16,6 +16,7 @@ TOOL, INTEGRATION = ROOT / "test/tool", ROOT / "integration"
 # The folders without unit tests, and the files of integration/ that test them.
 CLUSTERS = {
     "cli/cloud": "routed/test_cloud.py",
+    "cli/doctor/programs": "hooks/test_scripts_that_cannot_run.py",
     "cli/migrate": "keepalived/test_migrate.py",
     "cli/scripts": "hooks/test_scripts_service.py",
     "cli/serve/page": "page/test_page.py",

@@ -200,7 +200,7 @@ int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long 
 /* Returns the name of a running VIP daemon other than vipgossipd, or NULL. */
 const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid);
 
-/* --- what the daemon and other users may access, doctor_access.c --- */
+/* --- what the daemon and other users may access, programs/doctor_access.c --- */
 
 #define DOCTOR_UNIT_USER "vipgossip"
 
@@ -224,7 +224,7 @@ bool doctor_is_hidden_by_unit(const struct doctor *doctor, const char *path,
                               char why[static DOCTOR_WHY_MAX]);
 bool doctor_is_closed(const char *path, const struct passwd *user, char why[static DOCTOR_WHY_MAX]);
 
-/* --- the checks with `exec`, the notify scripts and the hook, doctor_commands.c --- */
+/* --- the checks with `exec`, the notify scripts and the hook, programs/doctor_commands.c --- */
 
 /* Reports each of them that this node needs, but that would not run as configured. */
 void doctor_say_commands(const struct doctor *doctor, struct doctor_line *line);

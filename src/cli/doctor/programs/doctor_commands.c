@@ -2,8 +2,8 @@
 /* Reports the checks, the notify scripts and the hook that would not run as configured. */
 #include "doctor.h"
 
-#include "runnable.h"
-#include "runnable_remedy.h"
+#include "programs/runnable.h"
+#include "programs/runnable_remedy.h"
 
 #include "common/bits.h"
 #include "conf/environment.h"

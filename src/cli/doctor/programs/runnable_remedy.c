@@ -3,7 +3,7 @@
  * These commands are pasted by root, so they change only the file at fault or our own directory.
  * Any other directory may be somebody's home, so a program is copied out of it instead.
  */
-#include "runnable_remedy.h"
+#include "programs/runnable_remedy.h"
 
 #include "text/buffer.h"
 

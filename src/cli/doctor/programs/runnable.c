@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "runnable.h"
+#include "programs/runnable.h"
 
 #include "script/executed.h"
 #include "script/script.h"

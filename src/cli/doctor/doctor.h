@@ -218,10 +218,12 @@ bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit)
 #define DOCTOR_WHY_MAX 160
 const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
                               char why[static DOCTOR_WHY_MAX]);
-/* The two tests of that function: for a setting of the unit or its drop-ins, and for a directory
- * that the user cannot enter. Both follow links. */
+/* Returns whether a setting of the unit or its drop-ins hides `path` or the target of its links,
+ * and names that setting in `why`. */
 bool doctor_is_hidden_by_unit(const struct doctor *doctor, const char *path,
                               char why[static DOCTOR_WHY_MAX]);
+/* Returns whether the user cannot enter a directory that leads to `path` or to the target of its
+ * links, and names that directory in `why`. */
 bool doctor_is_closed(const char *path, const struct passwd *user, char why[static DOCTOR_WHY_MAX]);
 
 /* --- the checks with `exec`, the notify scripts and the hook, programs/doctor_commands.c --- */

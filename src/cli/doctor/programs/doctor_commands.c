@@ -15,7 +15,7 @@
 struct report {
     const struct doctor *doctor;
     struct doctor_line *line;
-    bool wants_failures; /* or else the lesser findings */
+    bool wants_failures; /* true: report only failures; false: only the other findings */
 };
 
 static enum doctor_result rate_obstacle(const struct doctor *doctor, const struct runnable *verdict)

@@ -19,7 +19,9 @@ enum runnable_obstacle {
 };
 
 struct runnable {
-    bool lacks_socket; /* the program would run without its `user`, even without an obstacle */
+    /* The program has a `user`, but vipgossip-scripts.socket is off, so it would run without
+     * privileges. This is independent of `obstacle`. */
+    bool lacks_socket;
     enum runnable_obstacle obstacle; /* the first one */
     char file[PATH_MAX];             /* the file that has the obstacle */
     char script[PATH_MAX];           /* the script that needs `file` as its interpreter, or "" */

@@ -219,7 +219,8 @@ static bool needs_its_owner(const struct doctor *doctor, const struct runnable *
            find_runners(doctor, verdict).gid != 0;
 }
 
-/* A container gets its scripts by a mount, which does not show a file that sed has replaced. */
+/* Formats a command that changes a script. A container's script is a bind mount, so it is changed
+ * on the host. sed replaces the file, and the container sees the new one only after a restart. */
 static struct advice_text advise_edit(const struct doctor *doctor, const char *command,
                                       const char *path)
 {

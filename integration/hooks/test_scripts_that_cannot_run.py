@@ -130,6 +130,10 @@ def host(make_cluster):
     return Host(make_cluster(1))
 
 
+def paste_fix(host):
+    host.sh(re.search(r"Fix: [^']*'(.*?)'", host.refusal()).group(1))
+
+
 @pytest.mark.parametrize("setup, command, user, cause", [
     ("", ["/home/pi/s"], "root", "/home/pi/s may not run as root, because another user can change"),
     ("", ["/usr/bin/timeout", "5", "sh", "/home/pi/s"], "root", "/home/pi/s may not run"),
@@ -155,7 +159,7 @@ def test_a_script_runs_as_asked_after_the_printed_fix(host, setup, command, user
     host.enable_socket()
     said = host.refusal()
     assert cause in said
-    host.sh(re.search(r"Fix: [^']*'(.*?)'", said).group(1))
+    paste_fix(host)
     assert host.refusal() is None
     assert host.sh("stat -c %U:%a /home/pi /home/pi/s").split() == ["pi:755"] * 2
     host.start()
@@ -171,6 +175,76 @@ def test_the_fix_for_a_notify_script_keeps_it_working_as_a_check(host, setup, pa
     host.sh(re.search(r"Fix: Run '(.*?)'", host.refusal()).group(1))
     host.start()
     assert set(host.sh("cat /run/ran").split()) == {"pi", "root"}
+
+
+BASH = "if [[ -n $BASH ]]; then id -un >>/run/ran; fi\n"
+NO_BASH = "mount --bind /run/ran /bin/bash"  # a file that cannot be executed
+
+
+@pytest.mark.parametrize("setup, before, after", [
+    ("", "# role\n\n#!/bin/bash -e\n" + BASH, "#!/bin/bash -e\n# role\n\n" + BASH),
+    ("", "\ufeff  #!/usr/bin/env bash\n" + BASH, "#!/usr/bin/env bash\n" + BASH),
+    ("", "\n#!/bin/sh\nid -un >>/run/ran\n", "#!/bin/sh\n\nid -un >>/run/ran\n"),
+    ("", f"#\n#!!!\n{BASH}#!/bin/sh\n", f"#!/bin/bash\n#\n#!!!\n{BASH}#!/bin/sh\n"),
+    (NO_BASH, "id -un >>/run/ran\n", "#!/bin/sh\nid -un >>/run/ran\n")])
+def test_a_script_keeps_its_interpreter(host, setup, before, after):
+    host.configure(notify(["/srv/s"]))
+    host.sh(setup)
+    (host.root / "srv/s").write_text(before)
+    paste_fix(host)
+    assert (host.root / "srv/s").read_text() == after
+    host.start()
+    assert host.sh("cat /run/ran").split() == ["vipgossip"]
+
+
+@pytest.mark.parametrize("text", [BASH, "# role\n#!/bin/bash\ntrue\n"])
+def test_a_bash_script_is_not_edited_on_a_host_without_bash(host, text):
+    host.configure(notify(["/srv/s"]))
+    host.sh(NO_BASH)
+    (host.root / "srv/s").write_text(text)
+    assert "seems to need /bin/bash" in host.refusal() and "sed" not in host.refusal()
+
+
+def start_keepalived(host):
+    """Starts a process of that name."""
+    host.sh("cp /bin/sleep /run/keepalived")
+    host.spawn(*host.enter, "sh", "-c", "echo ready; exec /run/keepalived 600")
+    host.cluster.wait_until(lambda: "keepalived" in host.sh("cat /proc/*/comm", check=False),
+                            "keepalived runs")
+
+
+@pytest.mark.parametrize("setup", ["sed -i 1d", "sed -i '1i# role'", r"sed -i 's/$/\r/'"])
+def test_only_a_copy_is_edited_while_keepalived_runs(host, setup):
+    host.configure(notify(["/srv/s"]))
+    host.sh(f"{setup} /srv/s; cp /srv/s /run/original")
+    start_keepalived(host)
+    paste_fix(host)
+    host.sh("cmp /srv/s /run/original")
+    assert host.refusal() is None
+    host.start()
+    assert host.sh("cat /run/ran").split() == ["vipgossip"]
+
+
+def test_another_interpreter_is_tested_first(host):
+    host.configure(notify(["/srv/s"], "root"))
+    host.sh("install -o pi /bin/sh /home/pi/python; sed -i '1c#!/home/pi/python' /srv/s")
+    host.enable_socket()
+    assert "test the script with it. Only then correct the first line" in host.refusal()
+    start_keepalived(host)
+    assert "test the script with it. Only then configure a copy" in host.refusal()
+
+
+@pytest.mark.parametrize("command, user, result", [
+    (["/srv/sudo", "true"], None, "warn"), (["/srv/sudo", "true"], "root", "ok"),
+    (["/usr/bin/env", "PATH=/srv", "sudo", "true"], None, "warn"),
+    (["/bin/sh", "-c", "/srv/sudo true"], None, "warn"), (["/srv/s", "sudo"], None, "ok")])
+def test_doctor_warns_of_sudo_without_a_user(host, command, user, result):
+    host.configure(notify(command, user))
+    host.sh(f"{SANDBOX}; cp /srv/s /srv/sudo")
+    host.enable_socket()
+    line = host.doctor()
+    assert (line["result"], "sudo cannot work" in line["detail"]) == (result, result == "warn")
+    assert host.refusal() is None
 
 
 def test_the_daemon_can_read_its_private_configuration_after_the_fix(host):

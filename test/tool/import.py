@@ -251,6 +251,7 @@ class Pair(unittest.TestCase):
             self.assertIn('user = "root"', said)
             self.assertIn("systemctl enable --now vipgossip-scripts.socket", said)
         self.assertIn('user = "postgres"', self.check(1, "/opt/check", "user postgres"))
+        self.assertIn('user = "nobody"', self.check(1, "sudo /opt/check", "user nobody"))
 
     def test_a_script_that_needs_no_privileges_gets_none(self):
         for script in ("/usr/bin/systemctl is-active a", "curl -sL localhost", "pgrep php-fpm",

@@ -480,11 +480,11 @@ bool doctor_accept_programs(const struct conf *conf, struct snapshot *status, FI
     doctor->status = status;
     doctor->has_host = host_read(&doctor->host) == 0;
     doctor->self = find_self(doctor);
-    doctor_say_commands(doctor, &line);
+    const bool ret = doctor_say_commands(doctor, &line);
+
     host_deinit(&doctor->host);
     free(doctor);
-    if (line.result <= DOCTOR_OK)
-        return true;
-    print_errors(&line, err);
-    return false;
+    if (line.result > DOCTOR_OK)
+        print_errors(&line, err);
+    return ret;
 }

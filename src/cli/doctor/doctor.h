@@ -228,8 +228,9 @@ bool doctor_is_closed(const char *path, const struct passwd *user, char why[stat
 
 /* --- the checks with `exec`, the notify scripts and the hook, programs/doctor_commands.c --- */
 
-/* Reports each of them that this node needs, but that would not run as configured. */
-void doctor_say_commands(const struct doctor *doctor, struct doctor_line *line);
+/* Reports each of them that this node needs, but that would not run as configured. Returns true if
+ * the line had no warning, and all of them can at least start. */
+bool doctor_say_commands(const struct doctor *doctor, struct doctor_line *line);
 
 /* --- keepalived, doctor_conflict.c --- */
 

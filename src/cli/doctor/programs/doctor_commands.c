@@ -12,10 +12,17 @@
 
 #include <string.h>
 
+/* Failures come first, because each removes the warnings before it. */
+enum pass {
+    PASS_FAILURES,
+    PASS_WARNINGS, /* the other reasons for which a program would not start as configured */
+    PASS_SUDO,
+};
+
 struct report {
     const struct doctor *doctor;
     struct doctor_line *line;
-    bool wants_failures; /* true: report only failures; false: only the other findings */
+    enum pass pass;
 };
 
 static enum doctor_result rate_obstacle(const struct doctor *doctor, const struct runnable *verdict)
@@ -76,7 +83,7 @@ static bool say(const struct report *report, enum doctor_result result, const ch
     const struct advice_text finding = advice_format("%s: %s", subject, text);
 
     /* One script often has a section for each state. */
-    if (report->wants_failures != (result == DOCTOR_FAIL) ||
+    if ((report->pass == PASS_FAILURES) != (result == DOCTOR_FAIL) ||
         strstr(report->line->detail, finding.text) != NULL)
         return false;
     doctor_say(report->line, is_lesser ? DOCTOR_FAIL : result, "%s", finding.text);
@@ -102,12 +109,34 @@ static void say_no_socket(const struct report *report, const char *subject, cons
                       doctor_has_systemd(report->doctor) ? "Run" : "On a systemd host, run");
 }
 
+/* The checker cannot gain privileges, so sudo fails there whatever sudoers allows. */
+static void say_sudo(const struct report *report, const char *subject, const char *const *arguments)
+{
+    const struct executed_script script = executed_guess_script(arguments);
+    struct passwd user;
+
+    if (strcmp(basename(script.name), "sudo") != 0 || !doctor_unit_user(report->doctor, &user) ||
+        !say(report, DOCTOR_WARN, subject,
+             "sudo cannot work, because a program without `user` cannot gain privileges"))
+        return;
+    doctor_remedy(
+        report->line, "%s, such as user = \"root\", and run '" SCRIPT_ENABLE "'",
+        strcmp(subject, "hook") == 0
+            ? "Move the command without sudo to a notify section that has the user it needs"
+            : "Remove sudo from the command, give the section the user that it needs");
+}
+
 static void say_program(const struct report *report, const char *subject,
                         const char *const *arguments, const char *user)
 {
     const struct doctor *doctor = report->doctor;
     struct runnable verdict;
 
+    if (report->pass == PASS_SUDO) {
+        if (user[0] == '\0')
+            say_sudo(report, subject, arguments);
+        return;
+    }
     runnable_judge(doctor, arguments, user, &verdict);
     if (verdict.obstacle != RUNNABLE_YES && say(report, rate_obstacle(doctor, &verdict), subject,
                                                 describe_obstacle(&verdict, user).text))
@@ -188,9 +217,12 @@ static void say_each_command(const struct report *report)
     say_command(report, "hook", &conf->hook, "");
 }
 
-void doctor_say_commands(const struct doctor *doctor, struct doctor_line *line)
+bool doctor_say_commands(const struct doctor *doctor, struct doctor_line *line)
 {
-    /* Failures come first, because each removes the warnings before it. */
-    say_each_command(&(struct report){doctor, line, true});
-    say_each_command(&(struct report){doctor, line, false});
+    say_each_command(&(struct report){doctor, line, PASS_FAILURES});
+    say_each_command(&(struct report){doctor, line, PASS_WARNINGS});
+    const bool can_start = line->result <= DOCTOR_OK;
+
+    say_each_command(&(struct report){doctor, line, PASS_SUDO});
+    return can_start;
 }

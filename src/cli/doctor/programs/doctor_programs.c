@@ -152,7 +152,7 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
                          line);
     }
     check_token_file(conf, line);
-    doctor_say_commands(doctor, line);
+    (void)doctor_say_commands(doctor, line);
 }
 
 static const struct conf_check *find_check(const struct doctor *doctor, const char *name)

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
  * These commands are pasted by root, so they change only the file at fault or our own directory.
- * Any other directory may be somebody's home, so a program is copied out of it instead.
+ * Any other directory may be somebody's home, so a program is copied out of it instead. While
+ * keepalived runs, it may use the same script, so only a copy of that is edited.
  */
 #include "programs/runnable_remedy.h"
 
+#include "programs/shebang.h"
+
 #include "text/buffer.h"
 
+#include <ctype.h>
 #include <grp.h>
 #include <stdio.h>
 #include <string.h>
@@ -40,7 +44,24 @@ static struct word quote(const char *text)
     return ret;
 }
 
+static struct word capitalize(struct word sentence)
+{
+    sentence.text[0] = (char)toupper((unsigned char)sentence.text[0]);
+    return sentence;
+}
+
+/* Returns the file to repair. If the obstacle is in an interpreter, that is its script. */
+static const char *faulty_file(const struct runnable *verdict)
+{
+    return verdict->script[0] != '\0' ? verdict->script : verdict->file;
+}
+
 /* --- who else needs the file --- */
+
+static bool is_keepalived_running(const struct doctor *doctor)
+{
+    return !doctor->status->container && doctor_find_process(doctor, "keepalived") != 0;
+}
 
 /* The groups of the users other than root that the configuration runs a file as. */
 struct runners {
@@ -76,15 +97,16 @@ static bool has_word(const struct conf *conf, const struct conf_words *command, 
 static struct runners find_runners(const struct doctor *doctor, const struct runnable *verdict)
 {
     const struct conf *conf = &doctor->conf;
+    const char *path = faulty_file(verdict);
     struct runners ret = {.gid = verdict->gid};
 
     for (unsigned i = 0; i < conf->check_count; i++)
-        if (has_word(conf, &conf->checks[i].target, verdict->file))
+        if (has_word(conf, &conf->checks[i].target, path))
             add_runner(doctor, conf_word(conf, &conf->checks[i].user, 0), &ret);
     for (unsigned i = 0; i < conf->notify_count; i++)
-        if (has_word(conf, &conf->notifies[i].exec, verdict->file))
+        if (has_word(conf, &conf->notifies[i].exec, path))
             add_runner(doctor, conf_word(conf, &conf->notifies[i].user, 0), &ret);
-    if (has_word(conf, &conf->hook, verdict->file))
+    if (has_word(conf, &conf->hook, path))
         add_runner(doctor, "", &ret);
     return ret;
 }
@@ -141,40 +163,60 @@ static bool is_replaceable(const struct doctor *doctor, const char *path)
            doctor_file_mentions(doctor, doctor->file, string);
 }
 
-static void advise_copy(const struct doctor *doctor, const struct runnable *verdict,
-                        struct doctor_line *line)
+/* `edit` is a command to run on the copy, or NULL. */
+static struct word advise_copy(const struct doctor *doctor, const struct runnable *verdict,
+                               const char *edit)
 {
-    const struct word from = quote(verdict->file);
-    const struct word to = quote(name_copy(verdict->file).text);
+    const char *path = faulty_file(verdict);
+    const struct word from = quote(path);
+    const struct word to = quote(name_copy(path).text);
     const struct runners runners = find_runners(doctor, verdict);
-    char text[sizeof(line->remedy)] = "";
+    struct word ret = {""};
 
-    if (runners.are_several && !is_public(verdict->file)) {
-        doctor_remedy(
-            line, "Give each user that runs %s a copy in " COPIES ", and configure those copies",
-            verdict->file);
-        return;
+    if (runners.are_several && !is_public(path)) {
+        (void)buffer_append(ret.text, sizeof(ret.text),
+                            "give each user that runs %s a copy in " COPIES, path);
+        if (edit != NULL)
+            (void)buffer_append(ret.text, sizeof(ret.text), ", run '%s FILE' on each", edit);
+        (void)buffer_append(ret.text, sizeof(ret.text), ", and configure those copies");
+        return ret;
     }
-    (void)buffer_append(text, sizeof(text), "Run 'install %s -D %s %s",
-                        choose_permissions(verdict->file, runners.gid).text, from.text, to.text);
-    if (is_replaceable(doctor, verdict->file))
+    (void)buffer_append(ret.text, sizeof(ret.text), "run 'install %s -D %s %s",
+                        choose_permissions(path, runners.gid).text, from.text, to.text);
+    if (edit != NULL)
+        (void)buffer_append(ret.text, sizeof(ret.text), " && %s %s", edit, to.text);
+    if (is_replaceable(doctor, path))
         (void)buffer_append(
-            text, sizeof(text),
+            ret.text, sizeof(ret.text),
             " && sed -i --follow-symlinks s,\\\"%s\\\",\\\"%s\\\",g %s' to use a copy", from.text,
             to.text, quote(doctor->file).text);
     else
-        (void)buffer_append(text, sizeof(text), "', and configure that copy");
+        (void)buffer_append(ret.text, sizeof(ret.text), "', and configure that copy");
     if (doctor->status->is_known)
-        (void)buffer_append(text, sizeof(text), ", then %s", advise_applying(doctor->status).text);
-    doctor_remedy(line, "%s. If the program needs files beside it, copy them too", text);
+        (void)buffer_append(ret.text, sizeof(ret.text), ", then %s",
+                            advise_applying(doctor->status).text);
+    (void)buffer_append(ret.text, sizeof(ret.text),
+                        ". If the program needs files beside it, copy them too");
+    return ret;
+}
+
+static struct advice_text advise_first_line(const struct doctor *doctor, const char *script)
+{
+    if (is_keepalived_running(doctor))
+        return advice_format("configure a copy of %s with a corrected first line, because "
+                             "keepalived may still run the original",
+                             script);
+    return advice_format("correct the first line of %s", script);
 }
 
 static void advise_other_place(const struct doctor *doctor, const struct runnable *verdict,
                                struct doctor_line *line)
 {
     if (verdict->script[0] != '\0') /* a copied interpreter would not find its libraries */
-        doctor_remedy(line, "Change the first line of %s to an interpreter in /usr/bin",
-                      verdict->script);
+        doctor_remedy(line,
+                      "As root, install that interpreter with the script's packages below /opt or "
+                      "/usr, and test the script with it. Only then %s",
+                      advise_first_line(doctor, verdict->script).text);
     else if (verdict->is_runner)
         doctor_remedy(
             line,
@@ -184,7 +226,7 @@ static void advise_other_place(const struct doctor *doctor, const struct runnabl
         doctor_remedy(line, "Mount %s from a file that every user may read and execute",
                       verdict->file);
     else
-        advise_copy(doctor, verdict, line);
+        doctor_remedy(line, "%s", capitalize(advise_copy(doctor, verdict, NULL)).text);
 }
 
 /* --- repairing it in place --- */
@@ -221,8 +263,8 @@ static bool needs_its_owner(const struct doctor *doctor, const struct runnable *
 
 /* Formats a command that changes a script. A container's script is a bind mount, so it is changed
  * on the host. sed replaces the file, and the container sees the new one only after a restart. */
-static struct advice_text advise_edit(const struct doctor *doctor, const char *command,
-                                      const char *path)
+static struct advice_text advise_change(const struct doctor *doctor, const char *command,
+                                        const char *path)
 {
     if (!doctor->status->container)
         return advice_format("'%s %s'", command, quote(path).text);
@@ -230,19 +272,64 @@ static struct advice_text advise_edit(const struct doctor *doctor, const char *c
                          command, path, doctor_advise_restart(doctor).text);
 }
 
+struct edit {
+    const char *purpose; /* begins the sentence */
+    const char *program; /* for sed, quoted for a shell */
+};
+
+static void advise_edit(const struct doctor *doctor, const struct runnable *verdict,
+                        const struct edit *edit, struct doctor_line *line)
+{
+    const struct advice_text command = advice_format("sed -i --follow-symlinks %s", edit->program);
+
+    if (is_keepalived_running(doctor))
+        doctor_remedy(line, "keepalived may still run this script, so change only a copy. %s, %s",
+                      edit->purpose, advise_copy(doctor, verdict, command.text).text);
+    else
+        doctor_remedy(line, "%s, run %s", edit->purpose,
+                      advise_change(doctor, command.text, faulty_file(verdict)).text);
+}
+
 static void advise_for_missing(const struct doctor *doctor, const struct runnable *verdict,
                                struct doctor_line *line)
 {
+    const struct edit crlf = {"To remove its Windows line endings", "\"s/\\r$//\""};
+
     if (verdict->script[0] == '\0')
         doctor_remedy(line, "Install %s, or correct or remove it in the configuration",
                       verdict->file);
     else if (strchr(verdict->file, '\r') != NULL)
-        doctor_remedy(
-            line, "To remove its Windows line endings, run %s",
-            advise_edit(doctor, "sed -i --follow-symlinks \"s/\\r$//\"", verdict->script).text);
+        advise_edit(doctor, verdict, &crlf, line);
     else
-        doctor_remedy(line, "Install %s, or correct the first line of %s", verdict->file,
-                      verdict->script);
+        doctor_remedy(line, "Install %s, or %s", verdict->file,
+                      advise_first_line(doctor, verdict->script).text);
+}
+
+/* Returns a program for sed that makes line `number` the first, without what precedes its #. */
+static struct advice_text move_up(unsigned number)
+{
+    if (number == 1)
+        return advice_format("\"1s/^[^#]*//\"");
+    return advice_format("\"1,%u{H;1h;d};%u{s/^[^#]*//;G}\"", number - 1, number);
+}
+
+static void advise_interpreter(const struct doctor *doctor, const struct runnable *verdict,
+                               struct doctor_line *line)
+{
+    const struct shebang found = shebang_choose(verdict->file);
+    const struct advice_text program =
+        found.line != 0 ? move_up(found.line) : advice_format("1i#\\!%s", found.interpreter);
+    const struct edit edit = {found.line != 0 ? "To move its #! line to the very beginning"
+                                              : "If it is a shell script",
+                              program.text};
+
+    if (found.is_installed)
+        advise_edit(doctor, verdict, &edit, line);
+    else
+        doctor_remedy(line,
+                      "The script seems to need %s, which is not installed. Install that and run "
+                      "%s again, or configure another script",
+                      found.interpreter, doctor_quote(doctor, RUN_DOCTOR).text);
 }
 
 void runnable_remedy_add(const struct doctor *doctor, const struct runnable *verdict,
@@ -259,12 +346,10 @@ void runnable_remedy_add(const struct doctor *doctor, const struct runnable *ver
         advise_for_missing(doctor, verdict, line);
         break;
     case RUNNABLE_NOT_EXECUTABLE:
-        doctor_remedy(line, "Run %s", advise_edit(doctor, "chmod a+x", verdict->file).text);
+        doctor_remedy(line, "Run %s", advise_change(doctor, "chmod a+x", verdict->file).text);
         break;
     case RUNNABLE_NO_INTERPRETER:
-        doctor_remedy(
-            line, "If it is a shell script, run %s",
-            advise_edit(doctor, "sed -i --follow-symlinks 1i#\\!/bin/sh", verdict->file).text);
+        advise_interpreter(doctor, verdict, line);
         break;
     case RUNNABLE_OUT_OF_REACH:
         advise_other_place(doctor, verdict, line);

@@ -168,9 +168,10 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
                  site->statement->text);
     note_shell_syntax(plan, site, &ret->words);
     ret->exec = exec_of(plan, site, &ret->words);
-    /* Even nobody gains a privilege by running ping, which has a file capability. */
+    /* Even nobody gains privileges through sudo, or through ping's file capability. */
     ret->runs_ping = ret->exec != NULL && ping_is_run_by(ret->exec);
-    if (ret->runs_ping || (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words)))
+    if (ret->runs_ping || strcmp(program_name(&ret->words), "sudo") == 0 ||
+        (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words)))
         ret->user = plan_name(plan->arena, user)[0] != '\0' ? plan_name(plan->arena, user) : "root";
     ret->is_suspect &= site->is_check && ret->user != NULL;
     return ret->exec != NULL;

@@ -186,9 +186,11 @@ static void note_new_holder(struct core *core, uint8_t vip, uint8_t holder)
         use_up_try(core, vip);
 }
 
-/* The first round moves on soon after a new holder fails. A holder that arrives unhealthy shows no
- * change if its service is broken, so it gets its whole time to start, as all do in later rounds.
- */
+/* Tracks the holder and its health. A new holder gets time to start its service before a standby
+ * may try. In the first round, that time ends at most SECOND_START_NS after the holder was first
+ * healthy, so that the next try soon follows a failure. A holder that has been unhealthy since its
+ * takeover gets the whole time, because its record looks the same whether the service is starting
+ * or broken. In later rounds, every holder gets the whole time. */
 static void follow_holder(struct core *core, uint8_t vip)
 {
     struct recovery *recovery = &core->recoveries[vip];

@@ -21,6 +21,7 @@ V1_4 = "a90644500ff88a64508f9445c44a20306af399f5"  # the last that tests connect
 V1_5 = "4f915d0c489399349bb050232006aaadd8a0f4aa"  # the last without holder_only
 V1_6 = "36b1db9179d1813fd9e637d2e41cdb499abe825d"  # the first that notes having held a VIP
 V1_6_1 = "d5e6822c4f96180ab7400b4aac9c0695ec218c69"  # the only one with a single round of tries
+V1_6_2 = "d68ccfad3a255c271ba538058ac2bdc09dda462e"  # the first that repeats the rounds of tries
 PROGRAMS = ("vipgossipd", "vipgossip", "libexec/vipgossip-engine", "libexec/vipgossip-checker")
 BUILD_SECONDS = 600
 

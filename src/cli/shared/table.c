@@ -150,6 +150,20 @@ size_t wrap_columns(FILE *out)
     return columns >= WRAP_MIN ? columns : SIZE_MAX;
 }
 
+/* Returns the length of a quotation's text, up to its closing quote or the end of the line. A
+ * command escapes a quote in a path with a backslash. */
+static size_t quoted_length(const char *text)
+{
+    size_t length = 0;
+
+    while (text[length] != '\0' && text[length] != '\n' && text[length] != '\'') {
+        const char *at = text + length;
+
+        length += at[0] == '\\' && (at[1] == '\'' || at[1] == '\\') ? 2 : 1;
+    }
+    return length;
+}
+
 /* Returns the length of the next word, with the spaces before it. */
 static size_t word_length(const char *text)
 {
@@ -157,7 +171,7 @@ static size_t word_length(const char *text)
 
     length += strspn(text + length, "(");
     if (text[length] == '\'')
-        length += 1 + strcspn(text + length + 1, "'\n");
+        length += 1 + quoted_length(text + length + 1);
     else if (text[length] == '{') /* in a polkit rule, a line break would end `return` */
         length += strcspn(text + length, "}\n");
     return length + strcspn(text + length, " \n");

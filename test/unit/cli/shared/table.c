@@ -155,6 +155,18 @@ static void test_prose_is_wrapped_for_a_terminal_but_a_command_stays_whole(void 
     assert_wrapped(text, text);
 }
 
+static void test_a_command_with_escaped_characters_stays_whole(void **state)
+{
+    (void)state;
+    assert_int_equal(setenv("COLUMNS", "44", 1), 0);
+    assert_wrapped("Run 'chown root /srv/it\\'s && chmod go-w /srv/it\\'s' there",
+                   "Run 'chown root /srv/it\\'s && chmod go-w /srv/it\\'s'\n     there");
+    assert_wrapped("Run 'chmod go-w /srv/a\\\\' there, and then wait for a while",
+                   "Run 'chmod go-w /srv/a\\\\' there, and then\n     wait for a while");
+    assert_wrapped("Run 'a \\\nb 'c \\", "Run 'a \\\nb 'c \\");
+    assert_int_equal(unsetenv("COLUMNS"), 0);
+}
+
 static void test_code_in_braces_stays_whole(void **state)
 {
     (void)state;
@@ -174,6 +186,7 @@ int main(void)
         cmocka_unit_test(test_a_table_grows_and_a_row_that_is_not_whole_is_left_out),
         cmocka_unit_test(test_a_stream_that_is_no_terminal_gets_no_colour),
         cmocka_unit_test(test_prose_is_wrapped_for_a_terminal_but_a_command_stays_whole),
+        cmocka_unit_test(test_a_command_with_escaped_characters_stays_whole),
         cmocka_unit_test(test_code_in_braces_stays_whole),
     };
 

@@ -119,10 +119,16 @@ groups:
             The holder has the address, but the network drops traffic for it, for example because of
             a cloud's or a switch's address filter. Run `vipgossip status` to see the fix.
 
+      # A node that retests a failed holder_only check counts as healthy meanwhile. So once this
+      # alert fires, it keeps firing for as long as the VIP is down.
       - alert: VipgossipVipUnhealthy
         expr: |
           max by (cluster, vip) (
             (vipgossip_vip_tier == 1) * on (job, instance) group_left (cluster) vipgossip_build_info
+            or (
+              ALERTS{alertname="VipgossipVipUnhealthy", alertstate="firing"}
+              and on (cluster, vip) cluster_vip:vipgossip_vip_served:max == 0
+            )
           )
           unless cluster_vip:vipgossip_vip_served:max == 1
         for: 30s

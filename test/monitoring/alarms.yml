@@ -245,3 +245,27 @@ tests:
               description: >-
                 Clients cannot reach its addresses, unless another program such as keepalived still
                 serves them. Run `vipgossip status` on any node to see the cause and the fix.
+
+  - name: an unhealthy VIP stays one alert during a try, until it is served again
+    interval: 1m
+    input_series:
+      - series: vipgossip_build_info{job="v", instance="a", cluster="one", node="n1", version="1"}
+        values: 1x20
+      # The holder counts as healthy during a try, from the 5th minute and from the 12th.
+      - series: vipgossip_vip_tier{job="v", instance="a", vip="web"}
+        values: 1x4 0x2 1x3 0x8
+      - series: vipgossip_vip_served{job="v", instance="a", vip="web"}
+        values: 0x13 1x2 0x3
+    promql_expr_test:
+      - {eval_time: 4m, expr: &firing 'ALERTS{alertstate="firing"}', exp_samples: &unhealthy [{
+          labels: 'ALERTS{alertname="VipgossipVipUnhealthy", alertstate="firing",
+                          severity="critical", cluster="one", vip="web"}', value: 1}]}
+      - {eval_time: 5m, expr: *firing, exp_samples: *unhealthy}
+      - {eval_time: 7m, expr: *firing, exp_samples: *unhealthy}
+      - {eval_time: 8m, expr: *firing, exp_samples: *unhealthy}
+      - {eval_time: 13m, expr: *firing, exp_samples: *unhealthy}
+      - {eval_time: 14m, expr: *firing}
+      # A later outage with a healthy holder has another cause.
+      - eval_time: 19m
+        expr: group by (alertname) (ALERTS)
+        exp_samples: [{labels: '{alertname="VipgossipVipDown"}', value: 1}]

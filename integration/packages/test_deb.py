@@ -225,6 +225,17 @@ def test_an_enabled_socket_runs_before_the_daemon_after_a_reinstallation(three, 
         assert set(calls.read_text().split()) == {user}
 
 
+def test_only_an_enabled_follower_runs_after_a_reinstallation(three, packages):
+    install_and_start(three, packages[0])
+    three.write("follow", "#!/bin/sh\n", 0o755)
+    for order, state in (("enable", "active"), ("disable", "inactive")):
+        three.run(order, "--now", "vipgossip-follow")
+        apt(three, "remove", "vipgossip")
+        assert three.run("is-active", "vipgossip-follow").strip() == "inactive"
+        install(three, packages[0])
+        assert three.run("is-active", "vipgossip-follow").strip() == state
+
+
 def test_upgrade_to_a_version_that_refuses_the_file_leaves_the_former_one_running(three, packages):
     install_and_start(three, packages[0])
     moved, pid = moves(three.cluster), three.show("MainPID")

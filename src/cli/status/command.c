@@ -18,6 +18,7 @@
  *   problems_redundancy  rules about the next failover
  *   problems_notify      the rule about notify scripts that could not run
  *   problems_webhook     the rule about undelivered messages
+ *   problems_weight      the remedy for a failed check with a weight
  *   problems_outage      remedies for an outage; verdicts that no rule explains
  *   problems_view        records a problem; what all rules share
  *

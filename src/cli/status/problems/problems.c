@@ -13,6 +13,7 @@
 #include "problems/problems_view.h"
 #include "problems/problems_vip.h"
 #include "problems/problems_webhook.h"
+#include "problems/problems_weight.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
 
@@ -135,17 +136,10 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
         problems_remedy(view, "wait until it has passed `rise` times in a row");
     else if (problems_remedy_for_ping(check) != NULL)
         problems_remedy(view, "%s", problems_remedy_for_ping(check));
-    else if (check->weight > 0)
-        problems_remedy(view,
-                        "repair the checked service. Its failure raises the priority of %s; if it "
-                        "should lower it, set weight = -%d on every node. If it fails on purpose, "
-                        "raise this node's priority instead",
-                        view->self, (int)check->weight);
+    else if (check->weight != 0)
+        problems_remedy_weight(view, check);
     else
-        problems_remedy(view, "repair the checked service, so that the check passes again%s",
-                        check->weight < 0
-                            ? ". If it fails on purpose, lower this node's priority instead"
-                            : "");
+        problems_remedy(view, "repair the checked service, so that the check passes again");
 }
 
 static void judge_check(const struct view *view, const struct snapshot_check *check)

@@ -171,6 +171,29 @@ static void test_a_check_counts_only_where_it_shows_a_fault(void **state)
     ROW(.vip = SERVED ",'other_checks_on':['b']", .codes = "");
 }
 
+#define AT(priority) ALIVE ",'effective_priority':{'v':" #priority "}"
+#define WEIGHTED(...) \
+    ROW(.a = AT(100), .check = FAILED ",'weight':-2", .codes = "check_failed ", __VA_ARGS__)
+#define DRAIN    ". To move the VIP now, run 'vipgossip drain' on a"
+#define NO_DRAIN ". If the check fails on purpose"
+
+static void test_a_weight_that_moves_nothing_is_explained(void **state)
+{
+    const char *vip = SERVED ",'next':'b'";
+    (void)state;
+
+    WEIGHTED(.vip = vip, .b = AT(92), .first = "priority to 100, and b has 92" DRAIN);
+    WEIGHTED(.vip = vip, .b = AT(101), .first = "and preempt_delay)" DRAIN);
+    WEIGHTED(.vip = SERVED, .first = "because no other node can take it" NO_DRAIN);
+    ROW(.a = AT(100), .check = FAILED ",'weight':-2", .codes = "check_failed node_unhealthy ",
+        .vip = vip, .b = AT(90) ",'failed_check':'web'", .first = "web fails on b" NO_DRAIN);
+    WEIGHTED(.vip = vip, .b = DRAINED, .first = "b is drained" NO_DRAIN);
+    WEIGHTED(.vip = SERVED ",'next':'b','other_checks_on':['b']", .b = AT(92),
+             .first = "b has 92" NO_DRAIN);
+    WEIGHTED(.vip = "'holder':'b','holders':['b'],'verdict':'served'",
+             .first = "repair the checked service, so that");
+}
+
 static void test_a_service_that_is_repaired_on_a_standby_stays_stopped(void **state)
 {
     (void)state;
@@ -224,6 +247,7 @@ int main(void)
         cmocka_unit_test(test_failed_probes_alone_blame_neither_side),
         cmocka_unit_test(test_two_voters_are_told_to_add_a_witness),
         cmocka_unit_test(test_a_check_counts_only_where_it_shows_a_fault),
+        cmocka_unit_test(test_a_weight_that_moves_nothing_is_explained),
         cmocka_unit_test(test_a_service_that_is_repaired_on_a_standby_stays_stopped),
         cmocka_unit_test(test_a_repeated_try_is_an_outage_that_needs_no_action),
         cmocka_unit_test(test_no_retry_is_promised_with_a_weight_or_a_drain),

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: MIT
+#include "problems/problems_weight.h"
+
+#include "status/peer.h"
+
+static bool is_held_here(const struct view *view, const struct snapshot_vip *vip)
+{
+    return snapshot_equals(vip->holder, view->self);
+}
+
+/* Returns a VIP that this node holds although the check has failed, or NULL. */
+static const struct snapshot_vip *find_held_vip(const struct view *view,
+                                                const struct snapshot_check *check)
+{
+    EACH_VIP (vip, view->facts)
+        if (is_held_here(view, vip) && problems_check_applies(view->facts, check, vip))
+            return vip;
+    return NULL;
+}
+
+/* Returns whether the next holder runs this node's checks, and passes them all. A node whose
+ * weighted check has failed still counts as healthy. */
+static bool would_be_served(const struct view *view, const struct snapshot_vip *vip)
+{
+    const struct snapshot_node *next = snapshot_node(view->facts, vip->next);
+
+    return vip->next != NULL && peer_state(next) == PEER_ALIVE && next->failed_check == NULL &&
+           !peer_is_unhealthy(next, vip->name) && !peer_is_drained(next, vip->name) &&
+           !snapshot_has(&vip->other_checks_on, next->name);
+}
+
+/* A drain moves every VIP of this node. */
+static struct advice_text offer_drain(const struct view *view)
+{
+    EACH_VIP (vip, view->facts)
+        if (is_held_here(view, vip) && !would_be_served(view, vip))
+            return advice_format("%s", "");
+    return advice_format(". To move the VIP now, %s, and undrain it after the repair",
+                         advice_run(view->facts, RUN_TOOL("drain"), view->self).text);
+}
+
+static int64_t priority_of(const struct snapshot_node *node, const struct snapshot_vip *vip)
+{
+    return snapshot_entry(&node->effective_priority, vip->name).number;
+}
+
+static struct advice_text explain_stay(const struct view *view, const struct snapshot_vip *vip)
+{
+    const struct snapshot_node *next = snapshot_node(view->facts, vip->next);
+    const int64_t own = priority_of(snapshot_self(view->facts), vip);
+
+    if (vip->next == NULL)
+        return advice_format("no other node can take it");
+    if (next->failed_check != NULL)
+        return advice_format("check %s fails on %s", next->failed_check, next->name);
+    if (peer_is_unhealthy(next, vip->name))
+        return advice_format("%s is unhealthy", next->name);
+    if (peer_is_drained(next, vip->name))
+        return advice_format("%s is drained", next->name);
+    if (own >= priority_of(next, vip))
+        return advice_format("the check's weight only lowers the priority to %d, and %s has %d",
+                             (int)own, next->name, (int)priority_of(next, vip));
+    return advice_format("the check's weight only lowers the priority, and %s does not preempt "
+                         "now (see preempt and preempt_delay)",
+                         next->name);
+}
+
+void problems_remedy_weight(const struct view *view, const struct snapshot_check *check)
+{
+    const struct snapshot_vip *vip = find_held_vip(view, check);
+    const struct advice_text drain = vip != NULL ? offer_drain(view) : advice_format("%s", "");
+
+    if (check->weight > 0)
+        problems_remedy(view,
+                        "repair the checked service. Its failure raises the priority of %s; if it "
+                        "should lower it, set weight = -%d on every node%s. If the check fails on "
+                        "purpose, raise this node's priority instead",
+                        view->self, (int)check->weight, drain.text);
+    else if (vip != NULL)
+        problems_remedy(view,
+                        "repair the checked service. VIP %s stays on %s, because %s%s. If the "
+                        "check fails on purpose, lower this node's priority instead",
+                        vip->name, view->self, explain_stay(view, vip).text, drain.text);
+    else
+        problems_remedy(view, "repair the checked service, so that the check passes again. If it "
+                              "fails on purpose, lower this node's priority instead");
+}

@@ -1,8 +1,29 @@
 // SPDX-License-Identifier: MIT
 #include "state.h"
 
-/* Returns true while the notify scripts must not run: keepalived still has the address, or its
- * notify_stop script may still be running. */
+/* Returns true while keepalived may still be stopping, now that its address is gone. On its own
+ * host a service that its scripts have started may stop with it. Such a service must be gone before
+ * a script can start it again, and `vipgossip migrate` reports a migration until then. */
+static bool awaits_stop(struct vrrp_state *state, const struct vrrp_facts *facts, struct mono now)
+{
+    if (state->was_foreign && (state->was_here || facts->has_stop))
+        state->quiet_until = mono_add(now, VRRP_STATE_QUIET_NS);
+    if (state->was_foreign && state->was_here)
+        state->stopped_by = mono_add(now, VRRP_STATE_STOP_NS);
+    state->was_foreign = false;
+    if (!mono_reached(now, state->quiet_until))
+        return true;
+    state->quiet_until = (struct mono){0};
+    return facts->is_migrating && !mono_reached(now, state->stopped_by);
+}
+
+static void end_wait(struct vrrp_state *state)
+{
+    *state = (struct vrrp_state){.vip = state->vip, .reported = state->reported};
+}
+
+/* Returns true while the notify scripts must not run: keepalived still has the address, or may
+ * still be stopping. */
 static bool is_suppressed(struct vrrp_state *state, const struct vrrp_facts *facts, struct mono now)
 {
     if (facts->is_foreign && !facts->holds && state->reported != CONF_NOTIFY_MASTER) {
@@ -11,15 +32,13 @@ static bool is_suppressed(struct vrrp_state *state, const struct vrrp_facts *fac
         *state = (struct vrrp_state){.vip = state->vip,
                                      .reported =
                                          facts->is_elsewhere ? state->reported : CONF_NOTIFY_NONE,
-                                     .was_foreign = true};
+                                     .was_foreign = true,
+                                     .was_here = state->was_here || facts->is_here};
         return true;
     }
-    if (state->was_foreign && facts->has_stop)
-        state->quiet_until = mono_add(now, VRRP_STATE_QUIET_NS);
-    state->was_foreign = false;
-    if (!mono_reached(now, state->quiet_until))
+    if (awaits_stop(state, facts, now))
         return true;
-    state->quiet_until = (struct mono){0};
+    end_wait(state);
     return false;
 }
 
@@ -31,8 +50,10 @@ enum conf_notify_when vrrp_state_next(struct vrrp_state *state, const struct vrr
                                                     : CONF_NOTIFY_BACKUP;
 
     /* A holder that a reload excludes must still stop what it has started. */
-    if (facts->is_excluded && !facts->holds && state->reported != CONF_NOTIFY_MASTER)
+    if (facts->is_excluded && !facts->holds && state->reported != CONF_NOTIFY_MASTER) {
+        end_wait(state);
         return CONF_NOTIFY_NONE;
+    }
     if (is_suppressed(state, facts, now) || (facts->is_undecided && !facts->holds) ||
         next == state->reported)
         return CONF_NOTIFY_NONE;
@@ -125,6 +146,7 @@ static struct vrrp_facts gather_facts(const struct engine *engine, uint8_t vip)
 {
     const struct conf_vip *section = &engine->conf.vips[vip];
     const struct vip_view view = engine_vip(engine, vip);
+    const bool is_migrating = mono_before(engine->now, engine->requests.migration_ends);
     struct vrrp_facts ret = {
         .holds = view.state == VIP_HOLDING || view.state == VIP_RELEASING,
         .is_excluded = (section->candidates >> engine->core_config.self & 1) == 0,
@@ -132,8 +154,9 @@ static struct vrrp_facts gather_facts(const struct engine *engine, uint8_t vip)
         .is_faulty = view.state == VIP_FAULT,
         .is_foreign = core_view_occupied(engine->core, vip) != 0 ||
                       (view.state == VIP_FAULT && (view.in_conflict || view.error == 0)),
-        .is_elsewhere = core_view_occupied(engine->core, vip) == 0 &&
-                        !mono_before(engine->now, engine->requests.migration_ends),
+        .is_elsewhere = core_view_occupied(engine->core, vip) == 0 && !is_migrating,
+        .is_here = engine->inputs.foreign_vips != 0,
+        .is_migrating = is_migrating,
     };
     add_health(engine, vip, &ret);
     for (uint8_t i = 0; i < section->notify_count; i++)
@@ -172,9 +195,14 @@ struct mono notify_scripts_deadline(const struct engine *engine)
 {
     struct mono ret = MONO_NEVER;
 
-    for (uint8_t vip = 0; engine->conf.notify_count > 0 && vip < engine->conf.vip_count; vip++)
-        if (engine->hooks.vrrp_states[vip].quiet_until.ns != 0)
-            ret = mono_min(ret, engine->hooks.vrrp_states[vip].quiet_until);
+    for (uint8_t vip = 0; engine->conf.notify_count > 0 && vip < engine->conf.vip_count; vip++) {
+        const struct vrrp_state *state = &engine->hooks.vrrp_states[vip];
+
+        if (state->quiet_until.ns != 0)
+            ret = mono_min(ret, state->quiet_until);
+        else if (state->stopped_by.ns != 0)
+            ret = mono_min(ret, mono_min(state->stopped_by, engine->requests.migration_ends));
+    }
     return ret;
 }
 

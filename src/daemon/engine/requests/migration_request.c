@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * migration_request: records that `vipgossip migrate` is under way. Only the verdicts depend on
- * that: the daemon cannot see by itself that keepalived serves a VIP on another host.
+ * migration_request: records that `vipgossip migrate` is under way. Only the verdicts and the
+ * notify scripts depend on that. The daemon cannot see by itself that keepalived serves a VIP on
+ * another host, or that it is still stopping on this one.
  */
 #include "state.h"
 

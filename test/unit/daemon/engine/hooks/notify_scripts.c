@@ -62,6 +62,61 @@ static void test_without_a_stop_script_nothing_waits(void **unused)
     assert_string_equal(told(&state, (struct vrrp_facts){.holds = true}, 2), "M");
 }
 
+#define HERE ((struct vrrp_facts){.is_faulty = true, .is_foreign = true, .is_here = true})
+
+static void test_the_former_master_gets_only_master_once_keepalived_has_stopped(void **unused)
+{
+    const struct vrrp_facts stopping = {.holds = true, .is_migrating = true};
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, HERE, 1), "");
+    assert_string_equal(told(&state, FAULTY, 1000), ""); /* its own failed claim */
+    struct vrrp_state quick = state;
+    assert_string_equal(told(&quick, (struct vrrp_facts){.holds = true}, 2499), "");
+    assert_string_equal(told(&quick, (struct vrrp_facts){.holds = true}, 2500), "M");
+
+    assert_string_equal(told(&state, stopping, 9000), "");
+    struct vrrp_state endless = state;
+    assert_string_equal(told(&state, (struct vrrp_facts){.holds = true}, 9001), "M");
+    assert_string_equal(told(&endless, stopping, 30999), "");
+    assert_string_equal(told(&endless, stopping, 31000), "M");
+    assert_int_equal(endless.stopped_by.ns, 0);
+}
+
+static void test_a_check_that_fails_during_the_switch_gives_fault(void **unused)
+{
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, HERE, 1), "");
+    assert_string_equal(told(&state, FAULTY, 1000), "");
+    assert_string_equal(told(&state, FAULTY, 2500), "F");
+    assert_string_equal(
+        told(&state, (struct vrrp_facts){.holds = true, .is_migrating = true}, 2501), "BM");
+}
+
+static void test_only_the_host_of_keepalived_waits_for_the_migration(void **unused)
+{
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, (struct vrrp_facts){.is_foreign = true}, 1), "");
+    assert_string_equal(told(&state, (struct vrrp_facts){.is_migrating = true}, 2), "B");
+}
+
+/* A deadline that stayed would wake the engine without end. */
+static void test_a_reload_that_excludes_the_node_ends_the_wait(void **unused)
+{
+    struct vrrp_state state = {0};
+
+    (void)unused;
+    assert_string_equal(told(&state, HERE, 1), "");
+    assert_string_equal(told(&state, STANDBY, 2), "");
+    assert_string_equal(told(&state, (struct vrrp_facts){.is_excluded = true}, 3), "");
+    assert_int_equal(state.quiet_until.ns + state.stopped_by.ns, 0);
+}
+
 static void test_a_holder_that_is_met_before_it_is_heard_repeats_no_call(void **unused)
 {
     struct vrrp_facts unheard = FOREIGN;
@@ -133,6 +188,10 @@ int main(void)
         cmocka_unit_test(test_each_state_is_told_once_and_a_fault_ends_in_backup),
         cmocka_unit_test(test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended),
         cmocka_unit_test(test_without_a_stop_script_nothing_waits),
+        cmocka_unit_test(test_the_former_master_gets_only_master_once_keepalived_has_stopped),
+        cmocka_unit_test(test_a_check_that_fails_during_the_switch_gives_fault),
+        cmocka_unit_test(test_only_the_host_of_keepalived_waits_for_the_migration),
+        cmocka_unit_test(test_a_reload_that_excludes_the_node_ends_the_wait),
         cmocka_unit_test(test_a_holder_that_is_met_before_it_is_heard_repeats_no_call),
         cmocka_unit_test(test_a_node_that_may_not_hold_the_vip_is_told_nothing),
         cmocka_unit_test(test_each_vip_has_its_own_sections),

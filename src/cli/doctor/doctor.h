@@ -237,6 +237,8 @@ bool doctor_say_commands(const struct doctor *doctor, struct doctor_line *line);
 /* Returns whether keepalived is configured with a VIP here, and `vipgossip migrate` can replace it.
  * That command, not the operator, should then enable and start vipgossipd. */
 bool doctor_has_keepalived_setup(const struct doctor *doctor);
+/* Returns true if keepalived's configuration has a virtual_server, and no instance with a VIP. */
+bool doctor_keepalived_only_balances(const struct doctor *doctor);
 
 /* --- detecting proxy ARP, doctor_conflict.c --- */
 

@@ -6,6 +6,7 @@
 #include "doctor.h"
 
 #include "common/array.h"
+#include "import/survey.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -171,10 +172,21 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
 }
 
-/* Returns a VIP's address that a file of keepalived contains, or NULL. */
+bool doctor_keepalived_only_balances(const struct doctor *doctor)
+{
+    const long pid = doctor_find_process(doctor, "keepalived");
+
+    return doctor->has_conf &&
+           survey_only_balances(survey_keepalived(doctor->root, pid, &doctor->conf));
+}
+
+/* Returns a VIP's address that a file of keepalived contains, or NULL. A virtual_server names the
+ * VIP too, but does not add it. */
 static const struct conf_address *find_keepalived_file(const struct doctor *doctor,
                                                        char ret_path[static DOCTOR_PATH_MAX])
 {
+    if (doctor_keepalived_only_balances(doctor))
+        return NULL;
     for (unsigned i = 0; doctor->has_conf && i < doctor->conf.address_count; i++) {
         const struct conf_address *address = &doctor->conf.addresses[i];
 

@@ -5,9 +5,9 @@
  */
 #include "doctor.h"
 
-#include "output.h"
 #include "ruleset.h"
 #include "shared/json_field.h"
+#include "shared/output.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -27,33 +27,16 @@ static bool read_link(const struct doctor *doctor, const char *path, char text[s
     return length > 0;
 }
 
-/* Returns the value of -c or --config, taken from `word` or `next`; NULL for any other word. */
-static const char *option_value(const char *word, const char *next)
-{
-    static const char long_option[] = "--config";
-    const size_t length = sizeof(long_option) - 1;
-
-    if (strcmp(word, "-c") == 0 || strcmp(word, long_option) == 0)
-        return next;
-    if (strncmp(word, long_option, length) == 0 && word[length] == '=')
-        return word + length + 1;
-    return strncmp(word, "-c", 2) == 0 ? word + 2 : NULL;
-}
-
 static bool find_argument(const struct doctor *doctor, long pid, char *path, size_t size)
 {
-    char line[4096] = ""; /* NUL-separated, plus a final NUL */
+    static const struct running_option config = {"-c", "--config"};
+    char value[DOCTOR_PATH_MAX];
 
-    (void)doctor_read(doctor, line, sizeof(line) - 1, "/proc/%ld/cmdline", pid);
-    for (const char *word = line; *word != '\0'; word += strlen(word) + 1) {
-        const char *value = option_value(word, word + strlen(word) + 1);
-
-        if (value != NULL && value[0] == '/' && strlen(value) < size) {
-            (void)snprintf(path, size, "%s", value);
-            return true;
-        }
-    }
-    return false;
+    if (!running_find_option(doctor->root, pid, &config, value, sizeof(value)) || value[0] != '/' ||
+        strlen(value) >= size)
+        return false;
+    (void)snprintf(path, size, "%s", value);
+    return true;
 }
 
 bool doctor_find_file(const struct doctor *doctor, long pid, char *path, size_t size)

@@ -363,7 +363,10 @@ void doctor_ip_vs(const struct doctor *doctor, struct doctor_line *line)
     for (unsigned i = 0; i < doctor->conf.vip_count && vip == NULL; i++)
         if (doctor_has_ipvs_service(doctor, &doctor->conf.vips[i]))
             vip = &doctor->conf.vips[i];
-    if (vip != NULL) {
+    if (vip != NULL && doctor_find_process(doctor, "keepalived") != 0 &&
+        doctor_keepalived_only_balances(doctor)) {
+        doctor_say(line, DOCTOR_OK, "keepalived balances the load of VIP %s", vip->name);
+    } else if (vip != NULL) {
         doctor_say(line, DOCTOR_WARN, "VIP %s has an IPVS service, which vipgossip does not manage",
                    vip->name);
         doctor_remedy(line, "If it is left over from keepalived, list it with 'ipvsadm -L -n' and "

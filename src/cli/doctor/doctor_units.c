@@ -7,7 +7,7 @@
 
 #include "common/array.h"
 #include "common/number.h"
-#include "output.h"
+#include "shared/output.h"
 #include "text/buffer.h"
 
 #include <stdio.h>

@@ -5,6 +5,7 @@
  * ./: the command
  *   command           reads the files, runs the steps, verifies the result and prints it
  *   result_notes      notes that follow from the loaded result
+ *   survey            what this host's keepalived is configured to do, for doctor and migrate
  *
  * plan/: decides the content of the result, from the files of all hosts
  *   plan_write        prints it as vipgossip.conf

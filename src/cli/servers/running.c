@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #define TEXT_BYTES 256
+#define LETTERS    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 /* --- processes --- */
 
@@ -100,6 +101,47 @@ void running_each_process(const char *root, const char *const *names, running_vi
 
     (void)snprintf(path, sizeof(path), "%s/proc", root);
     (void)proc_walk(path, visit_if_named, &search);
+}
+
+/* Returns true for "-nlf" and "-f": the option may be the last of several. */
+static bool ends_cluster(const struct running_option *option, const char *word)
+{
+    const size_t letters = word[0] == '-' ? strspn(word + 1, LETTERS) : 0;
+
+    return letters > 0 && word[letters + 1] == '\0' &&
+           strchr(word, option->short_form[1]) == word + letters;
+}
+
+/* Returns the option's value, taken from `word` or `next`; NULL for any other word. */
+static const char *option_value(const struct running_option *option, const char *word,
+                                const char *next)
+{
+    const size_t length = strlen(option->long_form);
+
+    if (ends_cluster(option, word) || strcmp(word, option->long_form) == 0)
+        return next;
+    if (strncmp(word, option->long_form, length) == 0 && word[length] == '=')
+        return word + length + 1;
+    return strncmp(word, option->short_form, 2) == 0 ? word + 2 : NULL;
+}
+
+bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,
+                         size_t size)
+{
+    char path[PATH_MAX];
+    char line[4096] = ""; /* NUL-separated, plus a final NUL */
+
+    (void)snprintf(path, sizeof(path), "%s/proc/%ld/cmdline", root, pid);
+    (void)textfile_read(path, 0, line, sizeof(line) - 1);
+    for (const char *word = line; *word != '\0'; word += strlen(word) + 1) {
+        const char *value = option_value(option, word, word + strlen(word) + 1);
+
+        if (value != NULL && value[0] != '\0' && strlen(value) < size) {
+            (void)snprintf(ret, size, "%s", value);
+            return true;
+        }
+    }
+    return false;
 }
 
 /* --- UDP sockets --- */

@@ -178,6 +178,33 @@ static void test_keepalived_is_a_rival_by_its_configuration(void **state)
     expect(patient, doctor_other_daemons, DOCTOR_OK, "does not appear", "");
 }
 
+#define SERVER   "virtual_server 10.0.0.100 80 {\n real_server 10.0.0.7 80 {\n }\n}\n"
+#define INSTANCE "vrrp_instance a {\n virtual_ipaddress {\n  10.0.0.100/24 dev eth0\n }\n}\n"
+
+static void test_a_keepalived_that_only_balances_is_accepted(void **state)
+{
+    static const char file[] = "/etc/keepalived/keepalived.conf";
+    struct patient *patient = *state;
+
+    lay(patient, "/proc/812/comm", "keepalived\n");
+    lay(patient, "/etc/keepalived/keepalived.conf.old", INSTANCE SERVER);
+    lay(patient, "/proc/net/ip_vs", "heading\nTCP  0A000064:0050 rr\n");
+    lay(patient, file, SERVER "# vrrp_instance a {\n");
+    expect(patient, doctor_other_daemons, DOCTOR_OK, "does not appear", "");
+    expect(patient, doctor_ip_vs, DOCTOR_OK, "keepalived balances", "");
+    lay(patient, file, SERVER "vrrp_instance b {\n virtual_ipaddress {\n  10.0.0.55\n }\n}\n");
+    expect(patient, doctor_other_daemons, DOCTOR_OK, "does not appear", "");
+    lay(patient, file, SERVER INSTANCE);
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
+    lay(patient, file, SERVER "include /etc/keepalived/*.old\n");
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
+    lay(patient, file, SERVER "include missing.conf\n");
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
+    lay(patient, file, SERVER);
+    lay(patient, "/proc/812/cmdline", "--use-file=/etc/keepalived/keepalived.conf.old");
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
+}
+
 /* In the moment of its end the kernel has its name, and no network of it any more: it may have been
  * one of a container. */
 static void test_a_process_that_is_ending_is_no_rival(void **state)
@@ -341,6 +368,7 @@ int main(void)
         CHECKED(test_routes_that_a_holder_would_lack_are_a_warning),
         CHECKED(test_address_is_ours_by_its_mark_and_else_somebody_is_named),
         CHECKED(test_keepalived_is_a_rival_by_its_configuration),
+        CHECKED(test_a_keepalived_that_only_balances_is_accepted),
         CHECKED(test_a_process_that_is_ending_is_no_rival),
         CHECKED(test_who_manages_the_interface_is_read_from_its_state),
         CHECKED(test_arp_settings_are_judged_by_prefix_and_scope_of_a_vip),

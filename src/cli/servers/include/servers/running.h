@@ -12,6 +12,16 @@ typedef void running_visit_process(void *arg, long pid, const char *name);
 void running_each_process(const char *root, const char *const *names, running_visit_process *visit,
                           void *arg);
 
+/* An option with a value, such as {"-c", "--config"}. */
+struct running_option {
+    const char *short_form;
+    const char *long_form;
+};
+
+/* Copies the option's value from the command line of a process. Returns false if it has none. */
+bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,
+                         size_t size);
+
 /* A line of /proc/net/udp. */
 struct udp_socket {
     struct conf_address address;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Reads the standard output of another program. Unlike popen(), it uses no shell. */
+/* output: reads the standard output of another program. Unlike popen(), it uses no shell. */
 #pragma once
 
 #include <stdbool.h>

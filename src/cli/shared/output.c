@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "output.h"
+#include "shared/output.h"
 
 #include "launch/launch.h"
 

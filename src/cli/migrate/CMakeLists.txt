@@ -1,3 +1,3 @@
 # SPDX-License-Identifier: MIT
-vg_library(migrate SOURCES migrate.c progress.c
-  LINK vg_conf vg_doctor vg_host vg_ipc vg_shared vg_status PkgConfig::SODIUM)
+vg_library(migrate SOURCES keepalived.c migrate.c progress.c ties.c unit.c
+  LINK vg_conf vg_doctor vg_host vg_import vg_ipc vg_servers vg_shared vg_status PkgConfig::SODIUM)

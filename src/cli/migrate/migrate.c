@@ -13,9 +13,17 @@
  * for that VIP until a node of the cluster holds it. If vipgossip-cloud moves the VIP, even the
  * master's daemon ignores the address that keepalived has put on the uplink, so the master too is
  * drained until keepalived stops.
+ *
+ * The modules. Each calls only those below it.
+ *   migrate     the steps
+ *   progress    the stage of the migration, from the daemon's status
+ *   keepalived  whether this host's keepalived can be stopped and started
+ *   ties        dependencies between keepalived's unit and other units
+ *   unit        what systemd knows about a unit
  */
 #include "migrate/command.h"
 
+#include "keepalived.h"
 #include "progress.h"
 
 #include "common/array.h"
@@ -44,7 +52,8 @@
 #define IDLE_POLL_MS 200
 #define READY_MS     90000 /* exceeds the maximum timeout of a check */
 #define TAKEOVER_MS  3000
-#define VRRP_ADVERTS 4 /* a lone keepalived becomes master within this many intervals */
+#define START_MS     1000 /* keepalived exits within this time if its configuration is unusable */
+#define VRRP_ADVERTS 4    /* a lone keepalived becomes master within this many intervals */
 #define MS_PER_S     1000
 
 #define RUN(self, ...) run(self, (const char *const[]){__VA_ARGS__, NULL})
@@ -56,6 +65,7 @@ struct migration {
     FILE *err;
     struct snapshot *facts; /* the latest status; empty if the daemon did not reply */
     struct conf conf;
+    bool has_unit;          /* keepalived has a unit or an init script */
     bool reports_migration; /* each query also reports to the daemon that keepalived may serve */
     uint32_t absent;        /* bit per routed VIP that this host lacks while keepalived runs */
     uint32_t copies;        /* bit per routed cloud VIP that keepalived has on the uplink */
@@ -157,13 +167,24 @@ static bool install_key(const struct migration *self)
     return ret;
 }
 
-/* A notify script that cannot run would otherwise show only at the first failover. */
-static bool can_run_programs(struct migration *self)
+/* Looks for harm while keepalived still serves. A notify script that cannot run, for example, would
+ * otherwise show only at the first failover. */
+static bool can_prepare(struct migration *self)
 {
     (void)refresh_status(self);
-    return doctor_accept_programs(&self->conf, self->facts, self->err) ||
+    const bool can_run = doctor_accept_programs(&self->conf, self->facts, self->err);
+
+    return (keepalived_can_stop(&self->conf, self->err) && can_run) ||
            CLI_FAIL(false, self->err,
                     "nothing has been changed. Fix the above, and repeat this command.");
+}
+
+/* Returns true if the migration is complete, and keepalived was started again as a load balancer. A
+ * repeated command leaves that keepalived alone. */
+static bool keeps_balancer(struct migration *self)
+{
+    return refresh_status(self) && !progress_keepalived_holds(self->facts) &&
+           progress_has_holders(self->facts) && keepalived_only_balances(&self->conf);
 }
 
 /* Fills in `absent` and `copies` from the addresses of this host. */
@@ -198,10 +219,15 @@ static bool is_master(const struct migration *self)
     return self->copies != 0 || progress_keepalived_holds_here(self->facts, NULL);
 }
 
+static bool disable_keepalived(const struct migration *self)
+{
+    return !self->has_unit || RUN(self, "systemctl", "--quiet", "disable", "keepalived");
+}
+
 /* Stops keepalived, and undrains the VIPs that keepalived had on the uplink. */
 static bool stop_keepalived(const struct migration *self)
 {
-    if (!RUN(self, "systemctl", "stop", "keepalived"))
+    if (self->has_unit && !RUN(self, "systemctl", "stop", "keepalived"))
         return false;
     for (unsigned i = 0; i < self->conf.vip_count; i++)
         if ((self->copies >> i & 1) != 0)
@@ -260,10 +286,20 @@ static bool is_served(const struct snapshot *facts)
     return progress_keepalived_holds(facts) || progress_has_holders(facts);
 }
 
+static bool report_balancer(const struct migration *self)
+{
+    (void)fputs("vipgossip serves every VIP. keepalived only balances load, and keeps running.\n",
+                self->out);
+    return true;
+}
+
 static bool prepare(struct migration *self)
 {
-    if (!can_run_programs(self))
+    if (keeps_balancer(self))
+        return report_balancer(self);
+    if (!can_prepare(self))
         return false;
+    keepalived_warn(&self->conf, self->err);
     self->reports_migration = true;
     if (!install_key(self) || !drain_routed_vips(self) ||
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
@@ -273,8 +309,7 @@ static bool prepare(struct migration *self)
                         "vipgossipd is not ready, and keepalived is still running.\n"
                         "See 'vipgossip doctor'.");
     (void)wait_until(self, is_served, TAKEOVER_MS); /* lets the first probe find another holder */
-    if (!find_local_addresses(self) ||
-        !RUN(self, "systemctl", "--quiet", "disable", "keepalived") ||
+    if (!find_local_addresses(self) || !disable_keepalived(self) ||
         (!is_master(self) && !stop_keepalived(self)))
         return false;
     request_for_other_vips(self, CONTROL_DRAIN);
@@ -318,6 +353,8 @@ static bool watch(struct migration *self)
     snapshot_free(before);
     (void)wait_until(self, progress_has_holders, TAKEOVER_MS);
     request_for_other_vips(self, CONTROL_UNDRAIN);
+    while (keepalived_is_stopping()) /* the notify scripts wait for the next request */
+        (void)poll(NULL, 0, IDLE_POLL_MS);
     notify(self, CONTROL_MIGRATED);
     return true;
 }
@@ -327,8 +364,24 @@ static bool is_complete(const struct snapshot *facts)
     return !progress_keepalived_holds(facts) && progress_has_holders(facts);
 }
 
+/* Stops keepalived, and waits until the cluster holds every VIP. */
+static bool take_over(struct migration *self)
+{
+    if (!disable_keepalived(self) || !stop_keepalived(self))
+        return false;
+    (void)wait_until(self, is_complete, TAKEOVER_MS);
+    if (!progress_awaits_routed(self->facts))
+        request_for_other_vips(self, CONTROL_UNDRAIN); /* a reboot may have killed the watcher */
+    return wait_until(self, is_complete, TAKEOVER_MS) ||
+           CLI_FAIL(false, self->err,
+                    "keepalived has stopped, but the cluster does not hold every VIP.\nSee "
+                    "'vipgossip status'.");
+}
+
 static bool finish(struct migration *self)
 {
+    if (keeps_balancer(self))
+        return report_balancer(self);
     if (!refresh_status(self) || !progress_is_ready(self->facts))
         return CLI_FAIL(false, self->err,
                         "vipgossipd is not ready.\nRun 'vipgossip migrate prepare' first.");
@@ -348,17 +401,21 @@ static bool finish(struct migration *self)
                                  "'vipgossip migrate finish' there.\n");
         return true;
     }
-    if (!RUN(self, "systemctl", "--quiet", "disable", "keepalived") || !stop_keepalived(self))
-        return false;
-    (void)wait_until(self, is_complete, TAKEOVER_MS);
-    if (!progress_awaits_routed(self->facts))
-        request_for_other_vips(self, CONTROL_UNDRAIN); /* a reboot may have killed the watcher */
-    if (!wait_until(self, is_complete, TAKEOVER_MS))
-        return CLI_FAIL(false, self->err,
-                        "keepalived has stopped, but the cluster does not hold every VIP.\nSee "
-                        "'vipgossip status'.");
-    (void)fprintf(self->out, "keepalived has stopped, and vipgossip serves every VIP.\n");
-    return true;
+    /* The notify scripts wait for this report to end, even if the watcher is gone. */
+    if (is_master(self))
+        notify(self, CONTROL_MIGRATING);
+    const bool is_done = take_over(self);
+
+    notify(self, CONTROL_MIGRATED);
+    if (is_done)
+        (void)fputs("keepalived has stopped, and vipgossip serves every VIP.\n"
+                    "Test a failover as soon as a short outage is acceptable, and watch from a "
+                    "client:\n"
+                    "  1. Back up the service's data.\n"
+                    "  2. On the holder, stop the service, and then start it again.\n"
+                    "  3. On the holder, run 'vipgossip drain', and then 'vipgossip undrain'.\n",
+                    self->out);
+    return is_done;
 }
 
 /* Returns true if keepalived may start while vipgossip still holds the VIPs. Scripts, services and
@@ -371,36 +428,80 @@ static bool can_overlap(const struct conf *conf)
     return conf->notify_count == 0;
 }
 
-static bool roll_back(struct migration *self)
+/* Starts keepalived, and checks after `wait_ms` that it still runs. */
+static bool start_keepalived(const struct migration *self, int wait_ms)
+{
+    const char *verb = keepalived_balances(&self->conf) ? "reload-or-restart" : "start";
+
+    if (!RUN(self, "systemctl", verb, "keepalived"))
+        return false;
+    (void)poll(NULL, 0, wait_ms);
+    return !keepalived_has_failed(&self->conf);
+}
+
+static bool stop_daemon(const struct migration *self)
+{
+    return RUN(self, "systemctl", "--quiet", "disable", "--now", "vipgossipd");
+}
+
+static bool report_no_rollback(const struct migration *self)
+{
+    return CLI_FAIL(false, self->err,
+                    "vipgossipd keeps serving on this host. Fix the above, and repeat this "
+                    "command.\nUntil then, run 'systemctl enable --now vipgossipd' on the other "
+                    "hosts, or there is no failover.");
+}
+
+/* Replaces the last vipgossipd with keepalived. If keepalived fails, vipgossipd serves again. */
+static bool hand_back(const struct migration *self)
 {
     const int interval_ms = (int)(self->conf.interval_ns / (UINT64_C(1000) * MS_PER_S));
+    const int master_ms =
+        VRRP_ADVERTS * (interval_ms > MS_PER_S ? interval_ms : MS_PER_S) + MS_PER_S;
+    const bool overlaps = can_overlap(&self->conf);
+
+    /* With an init script, `enable --now` would start nothing. */
+    if (!RUN(self, "systemctl", "--quiet", "enable", "keepalived"))
+        return report_no_rollback(self);
+    if (!overlaps && !stop_daemon(self))
+        return false;
+    if (start_keepalived(self, overlaps ? master_ms : START_MS))
+        return !overlaps || stop_daemon(self);
+    cli_error(self->err, "keepalived has failed, or has none of the VIPs.\n"
+                         "See 'journalctl -u keepalived'.");
+    (void)disable_keepalived(self);
+    (void)stop_keepalived(self);
+    return RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") &&
+           report_no_rollback(self);
+}
+
+static bool roll_back(struct migration *self)
+{
     const bool is_last = refresh_status(self) && !progress_has_peer(self->facts) &&
                          !progress_keepalived_holds(self->facts);
     const bool is_watched = RUN(self, "systemctl", "--quiet", "is-active", WATCHER_UNIT);
     /* keepalived on another host may still have a routed VIP. */
     const bool stays_drained = is_watched && progress_awaits_routed(self->facts);
+    const char *start = keepalived_start_command(&self->conf);
     char path[PATH_MAX];
 
+    /* Other hosts only get the message: a node that was added later may never have had keepalived.
+     */
+    if (!keepalived_can_start(&self->conf, self->err) && is_last)
+        return report_no_rollback(self);
     if (is_watched)
         (void)RUN(self, "systemctl", "stop", WATCHER_UNIT);
     if (is_watched && !stays_drained)
         request_for_other_vips(self, CONTROL_UNDRAIN);
-    if (is_last && can_overlap(&self->conf)) {
-        if (!RUN(self, "systemctl", "start", "keepalived"))
-            return false;
-        (void)poll(NULL, 0,
-                   VRRP_ADVERTS * (interval_ms > MS_PER_S ? interval_ms : MS_PER_S) + MS_PER_S);
-    }
-    if (!RUN(self, "systemctl", "--quiet", "disable", "--now", "vipgossipd") ||
-        (is_last && !RUN(self, "systemctl", "--quiet", "enable", "--now", "keepalived")))
+    if (!(is_last ? hand_back(self) : stop_daemon(self)))
         return false;
     (void)snprintf(path, sizeof(path), DRAIN_FILE, self->conf.state_dir);
     if (stays_drained)
         (void)unlink(path);
-    (void)fprintf(self->out,
-                  "vipgossipd has stopped%s.\nWhen it has stopped on every host, run 'systemctl "
-                  "enable --now keepalived' on each.\n",
-                  is_last ? ", and keepalived takes over on this host" : "");
+    (void)fprintf(
+        self->out,
+        "vipgossipd has stopped%s.\nWhen it has stopped on every host, run '%s' on each.\n",
+        is_last ? ", and keepalived takes over on this host" : "", start);
     return true;
 }
 
@@ -432,6 +533,7 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
     self->out = invocation->streams.out;
     self->err = invocation->streams.err;
     self->socket = invocation->socket_is_given ? invocation->socket : self->conf.control_socket;
+    self->has_unit = keepalived_has_unit();
     self->facts = snapshot_parse(NULL);
     if (conf_read_file(CONF_FILE_DEFAULT, NULL, &self->conf, &error) == 0)
         is_done = self->facts != NULL && step(self);

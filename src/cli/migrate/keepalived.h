@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MIT
+/* keepalived: whether this host's keepalived can be stopped, and whether it can be started. */
+#pragma once
+
+#include "conf/conf.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+
+/* Returns true unless systemd reports that keepalived has neither a unit nor an init script. */
+bool keepalived_has_unit(void);
+
+/* Returns true while systemd is stopping keepalived's unit. */
+bool keepalived_is_stopping(void);
+
+/* Return true if keepalived runs as a load balancer; the second only if it manages no VIP. */
+bool keepalived_balances(const struct conf *conf);
+bool keepalived_only_balances(const struct conf *conf);
+
+/* Returns false, after printing each cause and its fix, if stopping keepalived's unit would
+ * certainly do harm, or would leave keepalived running. */
+bool keepalived_can_stop(const struct conf *conf, FILE *err);
+
+/* Warns of what ends with keepalived although import cannot convert it. */
+void keepalived_warn(const struct conf *conf, FILE *err);
+
+/* Returns false, after printing the cause and its fix, if starting keepalived certainly would not
+ * serve the VIPs. */
+bool keepalived_can_start(const struct conf *conf, FILE *err);
+
+/* Returns true if a keepalived that was just started has ended, or manages none of the VIPs. */
+bool keepalived_has_failed(const struct conf *conf);
+
+/* Returns the shell command that makes keepalived serve, now and after a boot. */
+const char *keepalived_start_command(const struct conf *conf);

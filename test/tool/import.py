@@ -531,6 +531,16 @@ class Layouts(unittest.TestCase):
         self.assert_steps(self.convert(1, instance("10.1.0.9", inside=f"notify_fault {script}")),
                           "stop keepalived; vipgossip drain; }", "Keep the command", "undrain")
 
+    def test_a_notify_script_that_restarts_keepalived_gets_no_drain(self):
+        script = self.write("fault", "systemctl restart keepalived")
+        self.assertIn("Add no drain",
+                      self.convert(1, instance("10.1.0.9", inside=f"notify_fault {script}")))
+
+    def test_a_database_that_must_stay_away_is_warned_of_a_weight_that_may_remain(self):
+        said = self.convert(1, self.stopping_check("weight -20", "pidof keepalived") + instance(
+            "10.1.0.9", inside="notify_backup 'sleep 5'\ntrack_script { c }"))
+        self.assertRegex(said, "gets BACKUP.*never.*then moves no VIP")
+
     def advised_delays(self, text, inside="notify_backup {}", before=""):
         said = self.convert(1, before + instance(
             "10.1.0.9", inside=inside.replace("{}", str(self.write("role", text)))))

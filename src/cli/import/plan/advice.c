@@ -84,15 +84,15 @@ bool advice_has_mention(const struct plan *plan)
 
 /* --- scripts that stop keepalived --- */
 
-static bool keeps_a_weight(const struct plan *plan)
+static bool has_weight(const struct plan *plan, bool skips_stoppers)
 {
     for (unsigned i = 0; i < plan->check_count; i++)
-        if (plan->checks[i].weight != 0 && !plan->checks[i].may_stop)
+        if (plan->checks[i].weight != 0 && !(skips_stoppers && plan->checks[i].may_stop))
             return true;
     return false;
 }
 
-const char *advice_stay_away(const struct plan *plan)
+static const char *advise_never(const struct plan *plan, bool keeps_a_weight)
 {
     bool preempts = false;
 
@@ -100,11 +100,17 @@ const char *advice_stay_away(const struct plan *plan)
         preempts |= plan_preempts(&plan->vips[i]);
     if (!preempts)
         return NULL;
-    return arena_format(
-        plan->arena,
-        "For a database, set preempt_delay = never in its vip section, or a "
-        "repaired node takes the VIP back with old data.%s",
-        keeps_a_weight(plan) ? " A check that only changes the priority then moves no VIP." : "");
+    return arena_format(plan->arena,
+                        "For a database, set preempt_delay = never in its vip section, or a "
+                        "repaired node takes the VIP back with old data.%s",
+                        keeps_a_weight ? " A lower priority then moves no VIP, so delete the "
+                                         "weight of each check that must cause a failover."
+                                       : "");
+}
+
+const char *advice_stay_away(const struct plan *plan)
+{
+    return advise_never(plan, has_weight(plan, false));
 }
 
 static bool moves_every_vip(const struct plan *plan, uint32_t checked)
@@ -138,7 +144,7 @@ static void add_check_steps(const struct plan *plan, const struct plan_script *s
     if (!moves_every_vip(plan, script->use.vips))
         note_step(steps, "Delete this check's vip line from the result, because a stopped "
                          "keepalived released every VIP.");
-    note_step(steps, advice_stay_away(plan));
+    note_step(steps, advise_never(plan, has_weight(plan, true)));
 }
 
 static void add_notify_steps(const struct plan_script *script, struct note_steps *steps)
@@ -163,9 +169,14 @@ static void note_stop(struct plan *plan, const struct plan_script *script)
         add_check_steps(plan, script, &what.steps);
     else
         add_notify_steps(script, &what.steps);
+    /* A restarted keepalived returned by itself. So does a check, but a drain would not. */
     if (found->restarts)
-        note_step(&what.steps, "Treat a restart as a stop, and change it to 'systemctl try-restart "
-                               "keepalived', which starts no stopped keepalived.");
+        note_step(&what.steps,
+                  arena_format(plan->arena,
+                               "Change a restart to 'systemctl try-restart keepalived', which "
+                               "starts no stopped keepalived. %s",
+                               script->use.role == SCRIPT_CHECK ? "Then treat it as a stop."
+                                                                : "Add no drain to it."));
     if (found->is_found)
         note_add(plan->notes, &what,
                  "%.200s mentions keepalived, which no longer runs after the migration. Remove any "

@@ -107,7 +107,7 @@ static void note_script(struct plan *plan, const struct statement *server,
     note_step(&what.steps, advice_stay_away(plan));
     note_add(plan->notes, &what,
              "%s: not converted. If it stops keepalived to move the VIP, a dead service now keeps "
-             "the VIP. In that case:",
+             "the VIP. In that case, and only if this host runs the service itself:",
              script->words[0]);
 }
 
@@ -131,7 +131,7 @@ static void note_balancing(struct plan *plan, const struct statement *section)
                  section->words[0]);
         return;
     }
-    note_step(&what.steps, "Copy /etc/keepalived to another place. A rollback needs that copy.");
+    note_step(&what.steps, "Back up /etc/keepalived and its scripts. A rollback needs them.");
     note_step(&what.steps, "Remove the vrrp_instance and vrrp_sync_group sections.");
     if (advice_has_mention(plan))
         note_step(&what.steps, "Remove the commands that stop keepalived from your scripts.");

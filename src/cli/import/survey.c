@@ -31,7 +31,7 @@ static void add_host(struct survey *survey, const struct host *host, const struc
         survey->balances |= strcmp(one->words[0], "virtual_server") == 0;
 }
 
-static void add_file(struct survey *survey, struct arena *arena, const char *path,
+static void add_file(struct survey *survey, struct arena *arena, const char *path, const char *id,
                      const struct conf *conf)
 {
     struct notes notes = {.arena = arena};
@@ -43,7 +43,7 @@ static void add_file(struct survey *survey, struct arena *arena, const char *pat
         survey->may_hold_vip = true;
         return;
     }
-    expand_init(&expand, &notes, local_name(arena));
+    expand_init(&expand, &notes, id);
     expand.is_local = true;
     expand_read(&expand, path, source_clean(arena, bytes));
     struct host host = {.file = path, .id = expand.id, .root = &expand.tree.root};
@@ -61,12 +61,24 @@ static const char *find_root(struct arena *arena, const char *root, long pid)
     return pid != 0 && access(own, X_OK) == 0 ? own : root;
 }
 
+/* Returns the name that selects the @ID lines. */
+static const char *find_id(struct arena *arena, const char *root, long pid)
+{
+    static const struct running_option config_id = {"-i", "--config-id"};
+    char id[NAME_MAX];
+
+    if (pid != 0 && running_find_option(root, pid, &config_id, id, sizeof(id)))
+        return arena_text(arena, id, strlen(id));
+    return local_name(arena);
+}
+
 struct survey survey_keepalived(const char *root, long pid, const struct conf *conf)
 {
     static const struct running_option use_file = {"-f", "--use-file"};
     struct arena arena = {0};
     struct survey ret = {0};
     char file[PATH_MAX];
+    const char *id = find_id(&arena, root, pid);
     const char *base = find_root(&arena, root, pid);
     const char *local = arena_format(&arena, "%s" LOCAL_FILE, base);
     const char *usual = arena_format(&arena, "%s" DEFAULT_FILE, base);
@@ -75,14 +87,14 @@ struct survey survey_keepalived(const char *root, long pid, const struct conf *c
         add_file(&ret, &arena,
                  file[0] == '/' ? arena_format(&arena, "%s%s", base, file)
                                 : arena_format(&arena, "%s/proc/%ld/cwd/%s", root, pid, file),
-                 conf);
+                 id, conf);
     } else {
         const bool has_local = access(local, F_OK) == 0;
 
         if (has_local)
-            add_file(&ret, &arena, local, conf);
+            add_file(&ret, &arena, local, id, conf);
         if (!has_local || access(usual, F_OK) == 0)
-            add_file(&ret, &arena, usual, conf);
+            add_file(&ret, &arena, usual, id, conf);
     }
     ret.may_hold_vip |= arena.is_full;
     arena_clear(&arena);

@@ -200,6 +200,9 @@ static void test_a_keepalived_that_only_balances_is_accepted(void **state)
     expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
     lay(patient, file, SERVER "include missing.conf\n");
     expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
+    lay(patient, file, SERVER "vrrp_instance a {\n virtual_ipaddress {\n@lb1 10.0.0.100\n }\n}\n");
+    lay(patient, "/proc/812/cmdline", "-ilb1");
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
     lay(patient, file, SERVER);
     lay(patient, "/proc/812/cmdline", "--use-file=/etc/keepalived/keepalived.conf.old");
     expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");

@@ -155,7 +155,7 @@ void keepalived_warn(const struct conf *conf, FILE *err)
         cli_error(err, "warning: keepalived has a virtual_server, and balancing ends with the "
                        "migration.\n"
                        "If you need it, do this on each host once all have run 'finish':\n"
-                       "  - Copy /etc/keepalived to another place. A rollback needs that copy.\n"
+                       "  - Back up /etc/keepalived and its scripts. A rollback needs them.\n"
                        "  - Remove the vrrp_instance and vrrp_sync_group sections, and any "
                        "command that stops keepalived.\n"
                        "  - Run 'systemctl enable --now keepalived'.");

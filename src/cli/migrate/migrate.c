@@ -413,7 +413,8 @@ static bool finish(struct migration *self)
                     "client:\n"
                     "  1. Back up the service's data.\n"
                     "  2. On the holder, stop the service, and then start it again.\n"
-                    "  3. On the holder, run 'vipgossip drain', and then 'vipgossip undrain'.\n",
+                    "  3. On the holder, run 'vipgossip drain', and then 'vipgossip undrain'.\n"
+                    "With a database, wait before each move until the hosts have the same data.\n",
                     self->out);
     return is_done;
 }

@@ -60,13 +60,14 @@ static bool is_local(const char *path)
            strncmp(path, "/run/", strlen("/run/")) == 0;
 }
 
-/* A unit whose command has ended loses nothing by a stop, unless it has a command for that. */
+/* A unit whose command has ended loses nothing by a stop, unless it has a command for that, or has
+ * left processes behind. */
 static bool is_serving(const struct unit *unit)
 {
     if (!unit_is_up(unit) || !(is_of_type(unit, ".service") || is_of_type(unit, ".socket")))
         return false;
     return !unit_has(unit, "SubState", "exited") || unit_get(unit, "ExecStop")[0] != '\0' ||
-           unit_get(unit, "ExecStopPost")[0] != '\0';
+           unit_get(unit, "ExecStopPost")[0] != '\0' || unit_get(unit, "ControlGroup")[0] != '\0';
 }
 
 /* Finds the link that makes the tie, as `systemctl enable` and `add-requires` create it. */

@@ -163,13 +163,24 @@ class Machine:
             self.process.kill()
             self.process.wait(5)
 
-    def close(self):
-        if self.process is not None:
-            self.stop()
+    def kill(self):
+        """Ends all processes at once. The files stay, so boot() may follow."""
+        audit.release(self.crashes)
+        network.kill([self.init])
+        self.process.wait(STOP_SECONDS)
+        self.process = self.init = None
+        self.remove_cgroups()
+
+    def remove_cgroups(self):
         for group in self.cgroups:
             if group.is_dir():
                 for path, _, _ in os.walk(group, topdown=False):
                     os.rmdir(path)
+
+    def close(self):
+        if self.process is not None:
+            self.stop()
+        self.remove_cgroups()
         netns.run("umount", "-l", str(self.root), check=False)
         netns.run("umount", "-l", str(self.directory), check=False)
         self.directory.rmdir()

@@ -1,0 +1,155 @@
+# SPDX-License-Identifier: MIT
+"""Pairs of keepalived hosts as public guides set them up. n1 is the preferred host."""
+import dataclasses
+import os
+from typing import Callable
+
+from lab import cluster, network, server_host, steady_client
+
+CHECK = "/etc/keepalived/check.sh"
+NOTIFY = "/etc/keepalived/notify.sh"
+PRIORITIES = {"n1": 101, "n2": 100}
+PEERS = {"n1": network.V4.format(2), "n2": network.V4.format(1)}
+CHECK_SECONDS = 2
+
+KEEPALIVED_CONF = """vrrp_script service {{
+    script {check}
+    interval {interval}
+    {weight}
+}}
+vrrp_instance main {{
+    state BACKUP
+    interface eth0
+    virtual_router_id 51
+    priority {priority}
+    advert_int {advert}
+    virtual_ipaddress {{
+        {vip}/16
+    }}
+    track_script {{
+        service
+    }}
+    {notify}
+}}
+"""
+NGINX_CONF = """pid /run/nginx.pid;
+events {}
+http {
+    access_log off;
+    server {
+        listen 80;
+        return 200;
+    }
+}
+"""
+HAPROXY_CFG = """global
+    maxconn 100
+frontend web
+    mode http
+    timeout client 5s
+    bind :80
+    http-request return status 200
+"""
+# With this delay, a full copy begins 1 to 3 s after a replica has asked for it.
+REDIS_CONF = """protected-mode no
+dir /var/lib/redis
+repl-diskless-sync-delay 2
+"""
+
+
+def install_nginx(host: server_host.ServerHost) -> None:
+    host.put("/etc/nginx/nginx.conf", NGINX_CONF)
+
+
+def install_haproxy(host: server_host.ServerHost) -> None:
+    host.put("/etc/haproxy/haproxy.cfg", HAPROXY_CFG)
+
+
+def install_redis(host: server_host.ServerHost, more: str = "") -> None:
+    host.put("/etc/redis/redis.conf", REDIS_CONF + more)
+    host.path("/var/lib/redis/dump.rdb").unlink(missing_ok=True)
+    # The unit's user namespace cannot be made inside systemd-nspawn.
+    host.put(f"{server_host.UNITS}/redis-server.service.d/lab.conf", "[Service]\nPrivateUsers=no\n")
+
+
+def install_primary_or_replica(host: server_host.ServerHost) -> None:
+    install_redis(host, f"replicaof {PEERS['n2']} 6379\n" if host.host.name == "n2" else "")
+
+
+@dataclasses.dataclass(frozen=True)
+class Recipe:
+    program: str  # its unit has the same name
+    install_service: Callable[[server_host.ServerHost], None]
+    check: str  # the script's text
+    notify: str = ""  # the script's text; PEER stands for the other host
+    weight: int = 0
+    advert_seconds: int = 1
+    check_run_seconds: int = 0  # how long the check takes to give up on a dead service
+    has_data: bool = False
+    # The service is not started at boot, and a repaired n1 must not get the VIP back.
+    stays_away: bool = False
+
+    @property
+    def unit(self) -> str:
+        return os.path.basename(self.program)
+
+    @property
+    def client(self) -> type[steady_client.WebClient]:
+        return steady_client.RedisClient if self.has_data else steady_client.WebClient
+
+    @property
+    def skew_seconds(self) -> float:
+        """How long keepalived on n2 waits once it knows that n1 is gone (RFC 5798)."""
+        return self.advert_seconds * (256 - PRIORITIES["n2"]) / 256
+
+    @property
+    def service_failover_seconds(self) -> float:
+        """The longest that keepalived takes to replace a dead service."""
+        return CHECK_SECONDS + self.check_run_seconds + self.skew_seconds
+
+    @property
+    def host_failover_seconds(self) -> float:
+        """The longest that keepalived takes to replace a dead host."""
+        return 3 * self.advert_seconds + self.skew_seconds
+
+    def install(self, host: server_host.ServerHost) -> None:
+        name = host.host.name
+        self.install_service(host)
+        host.put(CHECK, f"#!/bin/sh\n{self.check}", 0o755)
+        if self.notify:
+            host.put(NOTIFY, f"#!/bin/sh\n{self.notify}".replace("PEER", PEERS[name]), 0o755)
+        host.put("/etc/keepalived/keepalived.conf", KEEPALIVED_CONF.format(
+            check=CHECK, interval=CHECK_SECONDS, priority=PRIORITIES[name], vip=cluster.VIP,
+            advert=self.advert_seconds, weight=f"weight {self.weight}" if self.weight else "",
+            notify=f"notify {NOTIFY}" if self.notify else ""))
+
+
+NGINX = Recipe("/usr/sbin/nginx", install_nginx, check_run_seconds=1, check="""\
+if ! pidof nginx >/dev/null; then
+    systemctl restart nginx
+    sleep 1
+    pidof nginx >/dev/null || systemctl stop keepalived
+fi
+""")
+
+# A healthy run of this check exits with 1, which does no harm as long as it has a weight.
+HAPROXY = Recipe("/usr/sbin/haproxy", install_haproxy, weight=2, check="""\
+[ -z "$(pidof haproxy)" ] && systemctl stop keepalived
+""")
+
+# A returning keepalived is BACKUP for 7 s at this advert_int, in which Redis copies the data.
+REDIS = Recipe("/usr/bin/redis-server", install_redis, advert_seconds=2, has_data=True,
+               check="redis-cli ping\n", notify="""\
+case $3 in
+MASTER) redis-cli replicaof no one ;;
+BACKUP) redis-cli replicaof PEER 6379 ;;
+esac
+""")
+
+# Replication goes one way, so n1 has old data after a failover. Its stopped keepalived keeps
+# clients away from it.
+DATABASE = Recipe("/usr/bin/redis-server", install_primary_or_replica, has_data=True,
+                  stays_away=True, check="redis-cli ping || systemctl stop keepalived\n",
+                  notify='[ "$3" != MASTER ] || redis-cli replicaof no one\n')
+
+BY_NAME = {"nginx": NGINX, "haproxy": HAPROXY, "redis": REDIS, "database": DATABASE}

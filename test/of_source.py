@@ -44,7 +44,8 @@ def tests_of(path):
     own = [one for one in units if f"{one.stem}_".startswith(f"{path.stem}_")]
     if own and path.is_file():
         return own
-    return units + [one for one in TOOL.glob("*.py") if folder == f"cli/{one.stem}"]
+    return units + [one for one in TOOL.glob("*.py")
+                    if folder == f"cli/{one.stem.partition('_')[0]}"]
 
 
 def build(*targets):

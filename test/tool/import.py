@@ -13,10 +13,11 @@ import sys
 import tempfile
 import unittest
 
+from import_support import Conversions, delays_of, instance, refusal, run
+
 HERE = pathlib.Path(__file__).resolve().parent / "import"
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SITUATIONS = sorted(path for path in HERE.iterdir() if path.is_dir())
-BUILD = None
 WRITE = False
 PLAIN = """vrrp_instance web {
     state MASTER
@@ -32,27 +33,6 @@ PLAIN = """vrrp_instance web {
     }
 }
 """
-
-
-def run(*arguments, data=b"", cwd=None):
-    environment = {"PATH": os.environ["PATH"]}
-    return subprocess.run([BUILD / "vipgossip", "import", *arguments], input=data, cwd=cwd,
-                          env=environment, capture_output=True, timeout=60, check=False)
-
-
-def refusal(configuration):
-    """What the daemon says against a configuration; None: it takes it."""
-    with tempfile.NamedTemporaryFile(suffix=".conf") as file:
-        file.write(configuration)
-        file.flush()
-        done = subprocess.run([BUILD / "vipgossipd", "-t", "-c", file.name], capture_output=True,
-                              env={"PATH": os.environ["PATH"]}, timeout=60, check=False)
-    return None if done.returncode == 0 else done.stderr.decode()
-
-
-def delays_of(said):
-    """The preempt_delay lines of a result."""
-    return re.findall(r"^    preempt_delay = (\w+)", said, re.M)
 
 
 def files_of(situation):
@@ -336,46 +316,13 @@ class Pair(unittest.TestCase):
         self.assertEqual(re.findall(r"(?:priority|weight) = (\S+)", said), ["51", "52", "-50"])
 
 
-def instance(addresses, interface="eth0", number=51, inside=""):
-    return (f"vrrp_instance v{number}{interface} {{\ninterface {interface}\n"
-            f"virtual_router_id {number}\nvirtual_ipaddress {{\n{addresses}\n}}\n{inside}\n}}\n")
-
-
-def balancer(*servers, more=""):
-    """A virtual_server with a real_server for each (port, lines)."""
-    return (f"virtual_server 10.1.0.9 8080 {{\n{more}\n"
-            + "".join(f"real_server 10.1.0.1 {port} {{\n{lines}\n}}\n" for port, lines in servers)
-            + "}\n")
-
-
 def vips_of(said):
     """The name of each VIP, with its interface and its MAC address."""
     return {name: " ".join(re.findall(r'^    (?:interface|mac) = "(.*)"', body, re.M))
             for name, body in re.findall(r'^vip "(.*?)" \{$(.*?)^\}', said, re.M | re.S)}
 
 
-class Layouts(unittest.TestCase):
-    """One import per host, of a file that was copied from there."""
-
-    def setUp(self):
-        directory = tempfile.TemporaryDirectory()
-        self.addCleanup(directory.cleanup)
-        self.directory = pathlib.Path(directory.name)
-
-    def convert(self, code, *texts):
-        names = [f"10.1.0.{i + 1}.conf" for i in range(len(texts))]
-        for name, text in zip(names, texts):
-            (self.directory / name).write_text(text)
-        done = run(*names, cwd=self.directory)
-        said = (done.stdout + done.stderr).decode()
-        self.assertEqual(done.returncode, code, said)
-        self.assertIsNone(refusal(done.stdout))
-        return said
-
-    def check(self, code, command):
-        return self.convert(code, f'vrrp_script c {{\nscript "{command}"\nuser nobody\n}}\n'
-                            + instance("10.1.0.9", inside="track_script { c }"))
-
+class Layouts(Conversions):
     def script(self, code, text):
         (self.directory / "check").write_text(f"#!/bin/sh\n{text}\n")
         return self.check(code, f"{self.directory}/check")
@@ -489,135 +436,6 @@ class Layouts(unittest.TestCase):
         self.assertIn("'vipgossip drain'", self.convert(
             1, instance("10.1.0.9", inside='notify_fault "systemctl stop keepalived" nobody')))
 
-    def write(self, name, text):
-        (self.directory / name).write_text(f"#!/bin/sh\n{text}\n")
-        return self.directory / name
-
-    def stopping_check(self, keys="", command="systemctl stop keepalived"):
-        script = self.write("check", f"pidof nginx || {command}")
-        return f"vrrp_script c {{\nscript {script}\ninterval 2\n{keys}\n}}\n"
-
-    def assert_steps(self, said, *wanted):
-        steps = re.findall(r"^    - (.*)", said, re.M)
-        self.assertEqual(len(steps), len(wanted), steps)
-        for step, words in zip(steps, wanted):
-            self.assertIn(words, step)
-
-    def test_a_check_that_stops_keepalived_gets_only_the_steps_that_apply(self):
-        def convert(keys="", inside="", other="", **more):
-            return self.convert(1, self.stopping_check(keys, **more) + other
-                                + instance("10.1.0.9", inside=f"track_script {{ c }}\n{inside}"))
-
-        edit, never = ("; exit 1; }", "Keep the command"), "preempt_delay = never"
-        self.assert_steps(convert(), *edit, never)
-        self.assert_steps(convert(inside="nopreempt"), *edit)
-        self.assert_steps(convert("weight 2"), *edit, "weight line", "exit 0 within 2s", never)
-        self.assert_steps(convert(other=instance("10.1.0.8", number=52)), *edit, "vip line", never)
-        self.assert_steps(convert(inside="track_interface { eth1 weight -5 }"), *edit,
-                          "then moves no VIP")
-        self.assert_steps(convert(command="service keepalived restart"), *edit, never,
-                          "try-restart")
-        self.assert_steps(self.check(1, "sh -c 'pidof a || killall keepalived'"),
-                          "In the result, add 'exit 1'", never)
-
-    def test_a_check_of_two_instances_gets_one_list(self):
-        said = self.convert(1, self.stopping_check() + "".join(
-            instance(f"10.1.0.{i}", number=i, inside=f"track_script {{\nc weight {i - 8}\n}}")
-            for i in (8, 9)))
-        self.assert_steps(said, "exit 1", "Keep the command", "weight line", "exit 0", "never")
-
-    def test_a_notify_script_that_stops_keepalived_keeps_the_command(self):
-        script = self.write("fault", "systemctl stop keepalived")
-        self.assert_steps(self.convert(1, instance("10.1.0.9", inside=f"notify_fault {script}")),
-                          "stop keepalived; vipgossip drain; }", "Keep the command", "undrain")
-
-    def test_a_notify_script_that_restarts_keepalived_gets_no_drain(self):
-        script = self.write("fault", "systemctl restart keepalived")
-        self.assertIn("Add no drain",
-                      self.convert(1, instance("10.1.0.9", inside=f"notify_fault {script}")))
-
-    def test_a_database_that_must_stay_away_is_warned_of_a_weight_that_may_remain(self):
-        said = self.convert(1, self.stopping_check("weight -20", "pidof keepalived") + instance(
-            "10.1.0.9", inside="notify_backup 'sleep 5'\ntrack_script { c }"))
-        self.assertRegex(said, "gets BACKUP.*never.*then moves no VIP")
-
-    def advised_delays(self, text, inside="notify_backup {}", before=""):
-        said = self.convert(1, before + instance(
-            "10.1.0.9", inside=inside.replace("{}", str(self.write("role", text)))))
-        notes = said.partition("vipgossip: differences to review:")[2]
-        return set(re.findall(r"preempt_delay = (\w+)", notes))
-
-    def test_a_slow_backup_script_is_advised_a_delay_that_outlasts_it(self):
-        for text, wanted in (("sleep 2", "30s"), ("sleep 15; x; /bin/sleep 10s", "40s"),
-                             ("sleep 2m", "135s"), ("sleep $WAIT", "30s"),
-                             ("time.sleep(45)", "60s"), ("redis-cli SLAVEOF a 6379", "30s"),
-                             ("pgrep keepalived\nredis-cli replicaof a 6379", "30s"),
-                             ('mysql -e "START SLAVE"', "30s"), ("/usr/bin/pg_rewind", "30s")):
-            with self.subTest(text):
-                self.assertEqual(self.advised_delays(text), {wanted})
-        self.assertEqual(self.advised_delays("sleep 2", "notify {}"), {"30s"})
-        for text, inside in (("# sleep 5\necho going to sleep", "notify_backup {}"),
-                             ("redis-cli replicaof no one", "notify {}"),
-                             ("sleep 5", "notify_master {}"), ("sleep 5", "notify {}\nnopreempt"),
-                             ("sleep 5", "notify {}\npreempt_delay 60")):
-            with self.subTest((text, inside)):
-                self.assertEqual(self.advised_delays(text, inside), set())
-
-    def test_no_vip_is_advised_two_delays(self):
-        self.assertEqual(self.advised_delays("sleep 5", "notify {}\ntrack_script { c }",
-                                             self.stopping_check()), {"never"})
-        self.assertEqual(self.advised_delays("sleep 5", before=balancer(
-            (80, "notify_down 'killall keepalived'"))), {"never"})
-        self.assertEqual(self.advised_delays("sleep 5", "notify {}\nnotify_backup 'sleep 60'"),
-                         {"75s"})
-
-    def test_a_real_server_that_may_stop_keepalived_gets_a_check_per_port(self):
-        def checks(*servers, more=""):
-            text = instance("10.1.0.9") + balancer(*servers, more=more)
-            said = self.convert(1, text, text.replace("10.1.0.1 ", "10.1.0.2 "))
-            self.assertEqual(said.count("Run 'systemctl enable --now keepalived'.\n"), 2)
-            return re.findall(r'^    - Add this line to the result: (.*)', said, re.M)
-
-        def lines(*ports):
-            return [f'check "port-{port}" {{ tcp = "127.0.0.1:{port}" }}' for port in ports]
-
-        stops = f"notify_down {self.write('down', 'pkill keepalived')}"
-        logs = f"notify_down {self.write('log', 'logger down')}"
-        self.assertEqual(checks((3306, stops), (3306, stops), (80, stops)), lines(3306, 80))
-        self.assertEqual(checks((80, "notify_down '/bin/sh /absent/down.sh'")), lines(80))
-        self.assertEqual(checks((80, stops + "\nTCP_CHECK {\nconnect_port 81\n}")), lines(81))
-        self.assertEqual(checks(("", stops)), lines(8080))
-        self.assertEqual(checks((80, ""), more=stops.replace("notify", "quorum")), lines(80))
-        self.assertEqual(checks((80, logs), (81, "")), [])
-        self.assertEqual(checks((53, stops), more="protocol UDP"), [])
-        result = run("-", data=PLAIN.encode()).stdout
-        self.assertIsNone(refusal(result + lines(80)[0].encode()))
-
-    def test_a_script_that_gets_backup_keeps_the_wait_of_keepalived(self):
-        """keepalived 2.2.7 waits for 3 to 4 adverts, at priority 255 too if it had a fault."""
-        backup = "notify_backup /bin/true\n"
-        for inside, wanted in (
-                (backup, ["4s"]), ("notify /bin/true", ["4s"]), ("notify_master /bin/true", []),
-                ("notify_fault /bin/true\npreempt_delay 5", ["5s"]),
-                (backup + "advert_int 2", ["8s"]), (backup + "advert_int 0.1", ["400ms"]),
-                (backup + "preempt_delay 5", ["9s"]), (backup + "preempt_delay 9999", ["3600s"]),
-                (backup + "state MASTER\npreempt_delay 5", ["4s"]),
-                (backup + "priority 255", ["4s"]), (backup + "nopreempt", ["never"])):
-            with self.subTest(inside):
-                said = self.convert(0, instance("10.1.0.9", inside=inside))
-                self.assertEqual(delays_of(said), wanted)
-                self.assertEqual("stays BACKUP" in said, wanted not in ([], ["5s"], ["never"]))
-
-    def test_a_sync_group_waits_for_its_slowest_instance(self):
-        script = "notify_backup /bin/true"
-        for of_group, of_instance in ((script, ""), ("", script)):
-            said = self.convert(
-                0, f"vrrp_sync_group g {{\ngroup {{ v51eth0 v52eth0 }}\n{of_group}\n}}\n"
-                + instance("10.1.0.9", inside=of_instance)
-                + instance("10.1.0.8", number=52, inside="advert_int 2")
-                + instance("10.1.0.7", number=53))
-            self.assertEqual(delays_of(said), ["8s", "8s"])
-
     def test_what_is_defined_below_its_user_is_ignored(self):
         for track, section in (("track_script", 'vrrp_script c {\nscript "pidof a"\n}\n'),
                                ("track_process", "vrrp_track_process c {\nprocess a\n}\n"),
@@ -684,14 +502,6 @@ class Targets(unittest.TestCase):
         self.assertIn(b"connects to the VIP 10.1.0.9", done.stderr)
 
 
-class Variables(unittest.TestCase):
-    def test_the_wait_for_a_notify_script_is_named_unless_the_default_delay_covers_it(self):
-        data = b"KEEPALIVED_VIRTUAL_IPS=10.1.0.9\nKEEPALIVED_NOTIFY=/bin/true\n"
-        self.assertNotIn(b"VIPGOSSIP_PREEMPT_DELAY", run("-", data=data).stderr)
-        self.assertIn(b"VIPGOSSIP_PREEMPT_DELAY=4s",
-                      run("-", data=data + b"KEEPALIVED_CHECK_PORT=80\n").stderr)
-
-
 class Mounts(unittest.TestCase):
     def notes(self, volume):
         done = run("-", data=("services:\n  vrrp:\n    environment:\n"
@@ -727,7 +537,6 @@ class Manual(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
     if "--write" in sys.argv:
         sys.argv.remove("--write")
         WRITE = True

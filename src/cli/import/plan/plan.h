@@ -63,6 +63,7 @@ struct plan_check {
     const char *interval; /* a template variable, in seconds; may be NULL */
     int64_t interval_ms;
     int64_t timeout_ms; /* 0: default */
+    int64_t sleep_ms;   /* how long a healthy run may sleep */
     int rise;
     int fall;
     int weight; /* 0: none */

@@ -168,6 +168,8 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
                       .has_weight = track->weight != 0,
                       .timeout_ms = value_clamp(ret->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS)});
     ret->may_stop = program_may_stop(&program);
+    /* A script that stops keepalived sleeps only while it tries to restart the service. */
+    ret->sleep_ms = ret->may_stop ? 0 : value_clamp(program.reliance.sleep_ms, 0, ret->timeout_ms);
     ret->values = ret->exec = program.exec;
     if (builtin_find(plan->arena, &program.words, &builtin)) {
         use_builtin(plan, &builtin, ret);

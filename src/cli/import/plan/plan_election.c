@@ -179,6 +179,17 @@ static bool notifies_backup(const struct unit *unit)
     return unit->notifies[NOTIFY_BACKUP] != NULL || unit->notifies[NOTIFY_ANY] != NULL;
 }
 
+/* At a start, keepalived's wait and the BACKUP call both follow the first result of each check,
+ * whereas preempt_delay is already running. */
+static int64_t first_results_ms(const struct plan *plan, const struct plan_vip *vip,
+                                int64_t least_ms)
+{
+    for (unsigned i = 0; i < plan->check_count; i++)
+        if ((plan->checks[i].vips >> (vip - plan->vips) & 1) != 0)
+            least_ms = value_clamp(plan->checks[i].sleep_ms, least_ms, DELAY_MAX_MS);
+    return least_ms;
+}
+
 /* Returns the time that keepalived leaves a BACKUP script before it preempts, or 0 without such a
  * script. A sync group waits for its slowest instance. Priority 255 skips the wait only at a
  * start, not after a fault, so it is no exception. */
@@ -186,6 +197,7 @@ static int64_t backup_wait_of(const struct plan *plan, const struct plan_vip *vi
 {
     bool has_script = false;
     int64_t advert_ms = 0;
+    int64_t checks_ms = 0;
 
     for (const struct plan_vip *one = plan->vips; one < plan->vips + plan->vip_count; one++) {
         for (unsigned node = 0; node < plan->node_count && plan_move_together(vip, one); node++) {
@@ -196,9 +208,10 @@ static int64_t backup_wait_of(const struct plan *plan, const struct plan_vip *vi
             has_script |=
                 notifies_backup(&instance->unit) || notifies_backup(unit_of(plan, one, node));
             advert_ms = value_clamp(instance->advert_ms, advert_ms, DELAY_MAX_MS);
+            checks_ms = first_results_ms(plan, one, checks_ms);
         }
     }
-    return has_script ? MASTER_DOWN_ADVERTS * advert_ms : 0;
+    return has_script ? checks_ms + MASTER_DOWN_ADVERTS * advert_ms : 0;
 }
 
 static void convert_preemption(struct plan *plan, struct plan_vip *vip)

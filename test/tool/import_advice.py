@@ -1,0 +1,165 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""import_advice.py DIRECTORY: what `vipgossip import` advises for scripts that stop keepalived or
+need time, and how it keeps keepalived's wait."""
+import re
+import unittest
+
+from import_support import Conversions, delays_of, instance, refusal, run
+
+
+def balancer(*servers, more=""):
+    """A virtual_server with a real_server for each (port, lines)."""
+    return (f"virtual_server 10.1.0.9 8080 {{\n{more}\n"
+            + "".join(f"real_server 10.1.0.1 {port} {{\n{lines}\n}}\n" for port, lines in servers)
+            + "}\n")
+
+
+class Advice(Conversions):
+    def write(self, name, text):
+        (self.directory / name).write_text(f"#!/bin/sh\n{text}\n")
+        return self.directory / name
+
+    def stopping_check(self, keys="", command="systemctl stop keepalived"):
+        script = self.write("check", f"pidof nginx || {command}")
+        return f"vrrp_script c {{\nscript {script}\ninterval 2\n{keys}\n}}\n"
+
+    def assert_steps(self, said, *wanted):
+        steps = re.findall(r"^    - (.*)", said, re.M)
+        self.assertEqual(len(steps), len(wanted), steps)
+        for step, words in zip(steps, wanted):
+            self.assertIn(words, step)
+
+    def test_a_check_that_stops_keepalived_gets_only_the_steps_that_apply(self):
+        def convert(keys="", inside="", other="", **more):
+            return self.convert(1, self.stopping_check(keys, **more) + other
+                                + instance("10.1.0.9", inside=f"track_script {{ c }}\n{inside}"))
+
+        edit, never = ("; exit 1; }", "Keep the command"), "preempt_delay = never"
+        self.assert_steps(convert(), *edit, never)
+        self.assert_steps(convert(inside="nopreempt"), *edit)
+        self.assert_steps(convert("weight 2"), *edit, "weight line", "exit 0 within 2s", never)
+        self.assert_steps(convert(other=instance("10.1.0.8", number=52)), *edit, "vip line", never)
+        self.assert_steps(convert(inside="track_interface { eth1 weight -5 }"), *edit,
+                          "then moves no VIP")
+        self.assert_steps(convert(command="service keepalived restart"), *edit, never,
+                          "try-restart")
+        self.assert_steps(self.check(1, "sh -c 'pidof a || killall keepalived'"),
+                          "In the result, add 'exit 1'", never)
+
+    def test_a_check_of_two_instances_gets_one_list(self):
+        said = self.convert(1, self.stopping_check() + "".join(
+            instance(f"10.1.0.{i}", number=i, inside=f"track_script {{\nc weight {i - 8}\n}}")
+            for i in (8, 9)))
+        self.assert_steps(said, "exit 1", "Keep the command", "weight line", "exit 0", "never")
+
+    def test_a_notify_script_that_stops_keepalived_keeps_the_command(self):
+        script = self.write("fault", "systemctl stop keepalived")
+        self.assert_steps(self.convert(1, instance("10.1.0.9", inside=f"notify_fault {script}")),
+                          "stop keepalived; vipgossip drain; }", "Keep the command", "undrain")
+
+    def test_a_notify_script_that_restarts_keepalived_gets_no_drain(self):
+        script = self.write("fault", "systemctl restart keepalived")
+        self.assertIn("Add no drain",
+                      self.convert(1, instance("10.1.0.9", inside=f"notify_fault {script}")))
+
+    def test_a_database_that_must_stay_away_is_warned_of_a_weight_that_may_remain(self):
+        said = self.convert(1, self.stopping_check("weight -20", "pidof keepalived") + instance(
+            "10.1.0.9", inside="notify_backup 'sleep 5'\ntrack_script { c }"))
+        self.assertRegex(said, "gets BACKUP.*never.*then moves no VIP")
+
+    def advised_delays(self, text, inside="notify_backup {}", before=""):
+        said = self.convert(1, before + instance(
+            "10.1.0.9", inside=inside.replace("{}", str(self.write("role", text)))))
+        notes = said.partition("vipgossip: differences to review:")[2]
+        return set(re.findall(r"preempt_delay = (\w+)", notes))
+
+    def test_a_slow_backup_script_is_advised_a_delay_that_outlasts_it(self):
+        for text, wanted in (("sleep 2", "30s"), ("sleep 15; x; /bin/sleep 10s", "40s"),
+                             ("sleep 2m", "135s"), ("sleep $WAIT", "30s"),
+                             ("time.sleep(45)", "60s"), ("redis-cli SLAVEOF a 6379", "30s"),
+                             ("pgrep keepalived\nredis-cli replicaof a 6379", "30s"),
+                             ('mysql -e "START SLAVE"', "30s"), ("/usr/bin/pg_rewind", "30s")):
+            with self.subTest(text):
+                self.assertEqual(self.advised_delays(text), {wanted})
+        self.assertEqual(self.advised_delays("sleep 2", "notify {}"), {"30s"})
+        for text, inside in (("# sleep 5\necho going to sleep", "notify_backup {}"),
+                             ("redis-cli replicaof no one", "notify {}"),
+                             ("sleep 5", "notify_master {}"), ("sleep 5", "notify {}\nnopreempt"),
+                             ("sleep 5", "notify {}\npreempt_delay 60")):
+            with self.subTest((text, inside)):
+                self.assertEqual(self.advised_delays(text, inside), set())
+
+    def test_no_vip_is_advised_two_delays(self):
+        self.assertEqual(self.advised_delays("sleep 5", "notify {}\ntrack_script { c }",
+                                             self.stopping_check()), {"never"})
+        self.assertEqual(self.advised_delays("sleep 5", before=balancer(
+            (80, "notify_down 'killall keepalived'"))), {"never"})
+        self.assertEqual(self.advised_delays("sleep 5", "notify {}\nnotify_backup 'sleep 60'"),
+                         {"75s"})
+
+    def test_a_real_server_that_may_stop_keepalived_gets_a_check_per_port(self):
+        def checks(*servers, more=""):
+            text = instance("10.1.0.9") + balancer(*servers, more=more)
+            said = self.convert(1, text, text.replace("10.1.0.1 ", "10.1.0.2 "))
+            self.assertEqual(said.count("Run 'systemctl enable --now keepalived'.\n"), 2)
+            return re.findall(r'^    - Add this line to the result: (.*)', said, re.M)
+
+        def lines(*ports):
+            return [f'check "port-{port}" {{ tcp = "127.0.0.1:{port}" }}' for port in ports]
+
+        stops = f"notify_down {self.write('down', 'pkill keepalived')}"
+        logs = f"notify_down {self.write('log', 'logger down')}"
+        self.assertEqual(checks((3306, stops), (3306, stops), (80, stops)), lines(3306, 80))
+        self.assertEqual(checks((80, "notify_down '/bin/sh /absent/down.sh'")), lines(80))
+        self.assertEqual(checks((80, stops + "\nTCP_CHECK {\nconnect_port 81\n}")), lines(81))
+        self.assertEqual(checks(("", stops)), lines(8080))
+        self.assertEqual(checks((80, ""), more=stops.replace("notify", "quorum")), lines(80))
+        self.assertEqual(checks((80, logs), (81, "")), [])
+        self.assertEqual(checks((53, stops), more="protocol UDP"), [])
+        result = run("-", data=instance("10.1.0.9").encode()).stdout
+        self.assertIsNone(refusal(result + lines(80)[0].encode()))
+
+    def test_a_script_that_gets_backup_keeps_the_wait_of_keepalived(self):
+        """keepalived 2.2.7 waits for 3 to 4 adverts, at priority 255 too if it had a fault."""
+        backup = "notify_backup /bin/true\n"
+        for inside, wanted in (
+                (backup, ["4s"]), ("notify /bin/true", ["4s"]), ("notify_master /bin/true", []),
+                ("notify_fault /bin/true\npreempt_delay 5", ["5s"]),
+                (backup + "advert_int 2", ["8s"]), (backup + "advert_int 0.1", ["400ms"]),
+                (backup + "preempt_delay 5", ["9s"]), (backup + "preempt_delay 9999", ["3600s"]),
+                (backup + "state MASTER\npreempt_delay 5", ["4s"]),
+                (backup + "priority 255", ["4s"]), (backup + "nopreempt", ["never"])):
+            with self.subTest(inside):
+                said = self.convert(0, instance("10.1.0.9", inside=inside))
+                self.assertEqual(delays_of(said), wanted)
+                self.assertEqual("stays BACKUP" in said, wanted not in ([], ["5s"], ["never"]))
+
+    def test_a_sync_group_waits_for_its_slowest_instance(self):
+        script = "notify_backup /bin/true"
+        for of_group, of_instance in ((script, ""), ("", script)):
+            said = self.convert(
+                0, f"vrrp_sync_group g {{\ngroup {{ v51eth0 v52eth0 }}\n{of_group}\n}}\n"
+                + instance("10.1.0.9", inside=of_instance)
+                + instance("10.1.0.8", number=52, inside="advert_int 2")
+                + instance("10.1.0.7", number=53))
+            self.assertEqual(delays_of(said), ["8s", "8s"])
+
+    def test_the_wait_begins_after_a_check_that_sleeps(self):
+        for text, keys, wanted in (("sleep 3; x", "timeout 5", "7s"), ("sleep 9", "", "5s"),
+                                   ("x || sleep 3 || killall keepalived", "timeout 5", "4s")):
+            said = self.convert(1, f"vrrp_script c {{\nscript {self.write('c', text)}\n{keys}\n}}\n"
+                                + instance("10.1.0.9", inside="track_script { c }\nnotify true"))
+            self.assertEqual(delays_of(said), [wanted], text)
+
+
+class Variables(unittest.TestCase):
+    def test_the_wait_for_a_notify_script_is_named_unless_the_default_delay_covers_it(self):
+        data = b"KEEPALIVED_VIRTUAL_IPS=10.1.0.9\nKEEPALIVED_NOTIFY=/bin/true\n"
+        self.assertNotIn(b"VIPGOSSIP_PREEMPT_DELAY", run("-", data=data).stderr)
+        self.assertIn(b"VIPGOSSIP_PREEMPT_DELAY=4s",
+                      run("-", data=data + b"KEEPALIVED_CHECK_PORT=80\n").stderr)
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)

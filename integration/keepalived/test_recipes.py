@@ -110,7 +110,8 @@ def test_the_service_dies_and_recovers(start, name, stage):
 @pytest.mark.parametrize("name", recipes.BY_NAME)
 def test_the_host_dies_and_returns(start, name, stage):
     pair, judge = start(recipes.BY_NAME[name], stage)
-    judge.fail_over(pair.preferred.cut_power, pair.recipe.host_failover_seconds)
+    judge.fail_over(pair.preferred.cut_power, pair.recipe.prepared_host_failover_seconds
+                    if stage == "prepared" else pair.recipe.host_failover_seconds)
     judge.recover(pair.power_on)
     judge.conclude()
 

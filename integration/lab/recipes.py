@@ -112,6 +112,13 @@ class Recipe:
         """The longest that keepalived takes to replace a dead host."""
         return 3 * self.advert_seconds + self.skew_seconds
 
+    @property
+    def prepared_host_failover_seconds(self) -> float:
+        """The limit that docs/KEEPALIVED.md states for the time between `prepare` and `finish`. The
+        master's node holds nothing yet, so it sends the slow beat. Once it counts as dead, the
+        standby lets the keepalived of any unprepared host go first."""
+        return 7 if self.advert_seconds == 1 else 16 * self.advert_seconds
+
     def install(self, host: server_host.ServerHost) -> None:
         name = host.host.name
         self.install_service(host)

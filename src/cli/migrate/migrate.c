@@ -15,7 +15,9 @@
  * drained until keepalived stops.
  *
  * The modules. Each calls only those below it.
- *   migrate     the steps
+ *   migrate     the command, and the steps of the switch
+ *   rollback    the way back
+ *   migration   the state of a step, and what the steps share
  *   progress    the stage of the migration, from the daemon's status
  *   keepalived  whether this host's keepalived can be stopped and started
  *   ties        dependencies between keepalived's unit and other units
@@ -24,7 +26,9 @@
 #include "migrate/command.h"
 
 #include "keepalived.h"
+#include "migration.h"
 #include "progress.h"
+#include "rollback.h"
 
 #include "common/array.h"
 #include "common/clock.h"
@@ -33,8 +37,6 @@
 #include "doctor/command.h"
 #include "host/host.h"
 #include "ipc/control.h"
-#include "launch/launch.h"
-#include "shared/client.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -46,75 +48,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define WATCHER_UNIT "vipgossip-migrate.service"
-#define DRAIN_FILE   "%s/drained" /* %s is state_dir */
 #define POLL_MS      20
 #define IDLE_POLL_MS 200
 #define READY_MS     90000 /* exceeds the maximum timeout of a check */
 #define TAKEOVER_MS  3000
-#define START_MS     1000 /* keepalived exits within this time if its configuration is unusable */
-#define VRRP_ADVERTS 4    /* a lone keepalived becomes master within this many intervals */
-#define MS_PER_S     1000
-
-#define RUN(self, ...) run(self, (const char *const[]){__VA_ARGS__, NULL})
-
-struct migration {
-    const char *socket;
-    FILE *in;
-    FILE *out;
-    FILE *err;
-    struct snapshot *facts; /* the latest status; empty if the daemon did not reply */
-    struct conf conf;
-    bool has_unit;          /* keepalived has a unit or an init script */
-    bool reports_migration; /* each query also reports to the daemon that keepalived may serve */
-    uint32_t absent;        /* bit per routed VIP that this host lacks while keepalived runs */
-    uint32_t copies;        /* bit per routed cloud VIP that keepalived has on the uplink */
-};
-
-static bool run(const struct migration *self, const char *const *words)
-{
-    (void)fflush(NULL);
-    const int result = launch_run(words);
-    if (result < 0)
-        cli_error(self->err, "cannot run %s: %s", words[0], strerror(-result));
-    return result == 0;
-}
-
-/* Sends a request, and ignores the reply. */
-static void notify(const struct migration *self, const char *request)
-{
-    struct client_error error;
-    json_t *reply = NULL;
-
-    (void)client_query(self->socket, request, &reply, &error);
-    json_decref(reply);
-}
-
-/* Sends CONTROL_DRAIN or CONTROL_UNDRAIN for one VIP. */
-static void send_request(const struct migration *self, const char *order, const char *vip)
-{
-    char request[CONTROL_REQUEST_MAX];
-
-    (void)snprintf(request, sizeof(request), "%s %s", order, vip);
-    notify(self, request);
-}
-
-static bool refresh_status(struct migration *self)
-{
-    struct client_error error;
-
-    if (self->reports_migration)
-        notify(self, CONTROL_MIGRATING);
-    struct snapshot *facts = snapshot_fetch(self->socket, &error);
-
-    if (facts == NULL)
-        facts = snapshot_parse(NULL);
-    if (facts == NULL)
-        return false;
-    snapshot_free(self->facts);
-    self->facts = facts;
-    return facts->is_known;
-}
 
 static bool wait_until(struct migration *self, bool (*predicate)(const struct snapshot *facts),
                        int limit_ms)
@@ -122,20 +59,11 @@ static bool wait_until(struct migration *self, bool (*predicate)(const struct sn
     const int64_t end_ms = clock_now_ms() + limit_ms;
 
     while (clock_now_ms() < end_ms) {
-        if (refresh_status(self) && predicate(self->facts))
+        if (migration_refresh_status(self) && predicate(self->facts))
             return true;
         (void)poll(NULL, 0, POLL_MS);
     }
     return false;
-}
-
-/* Sends `order` for each VIP that keepalived does not have on this host. Pools are left alone. */
-static void request_for_other_vips(const struct migration *self, const char *order)
-{
-    EACH_VIP (vip, self->facts)
-        if (vip->pool == NULL && !progress_keepalived_holds_here(self->facts, vip) &&
-            (strcmp(order, CONTROL_UNDRAIN) == 0 || vip->holder == NULL))
-            send_request(self, order, vip->name);
 }
 
 static bool install_key(const struct migration *self)
@@ -171,7 +99,7 @@ static bool install_key(const struct migration *self)
  * otherwise show only at the first failover. */
 static bool can_prepare(struct migration *self)
 {
-    (void)refresh_status(self);
+    (void)migration_refresh_status(self);
     const bool can_run = doctor_accept_programs(&self->conf, self->facts, self->err);
 
     return (keepalived_can_stop(&self->conf, self->err) && can_run) ||
@@ -183,7 +111,7 @@ static bool can_prepare(struct migration *self)
  * repeated command leaves that keepalived alone. */
 static bool keeps_balancer(struct migration *self)
 {
-    return refresh_status(self) && !progress_keepalived_holds(self->facts) &&
+    return migration_refresh_status(self) && !progress_keepalived_holds(self->facts) &&
            progress_has_holders(self->facts) && keepalived_only_balances(&self->conf);
 }
 
@@ -219,22 +147,6 @@ static bool is_master(const struct migration *self)
     return self->copies != 0 || progress_keepalived_holds_here(self->facts, NULL);
 }
 
-static bool disable_keepalived(const struct migration *self)
-{
-    return !self->has_unit || RUN(self, "systemctl", "--quiet", "disable", "keepalived");
-}
-
-/* Stops keepalived, and undrains the VIPs that keepalived had on the uplink. */
-static bool stop_keepalived(const struct migration *self)
-{
-    if (self->has_unit && !RUN(self, "systemctl", "stop", "keepalived"))
-        return false;
-    for (unsigned i = 0; i < self->conf.vip_count; i++)
-        if ((self->copies >> i & 1) != 0)
-            send_request(self, CONTROL_UNDRAIN, self->conf.vips[i].name);
-    return true;
-}
-
 /* Adds a VIP to the daemon's saved drain state. Links are refused, because the directory belongs to
  * an unprivileged user. */
 static bool save_drain(const struct migration *self, const char *vip)
@@ -262,7 +174,7 @@ static bool drain_routed_vips(struct migration *self)
 {
     if (!find_local_addresses(self))
         return false;
-    if (refresh_status(self))
+    if (migration_refresh_status(self))
         return true;
     for (unsigned i = 0; i < self->conf.vip_count; i++)
         if (((self->absent | self->copies) >> i & 1) != 0 &&
@@ -309,12 +221,12 @@ static bool prepare(struct migration *self)
                         "vipgossipd is not ready, and keepalived is still running.\n"
                         "See 'vipgossip doctor'.");
     (void)wait_until(self, is_served, TAKEOVER_MS); /* lets the first probe find another holder */
-    if (!find_local_addresses(self) || !disable_keepalived(self) ||
-        (!is_master(self) && !stop_keepalived(self)))
+    if (!find_local_addresses(self) || !migration_disable_keepalived(self) ||
+        (!is_master(self) && !migration_stop_keepalived(self)))
         return false;
-    request_for_other_vips(self, CONTROL_DRAIN);
+    migration_request_for_other_vips(self, CONTROL_DRAIN);
     if (!start_watcher(self)) {
-        request_for_other_vips(self, CONTROL_UNDRAIN);
+        migration_request_for_other_vips(self, CONTROL_UNDRAIN);
         return false;
     }
     (void)fprintf(self->out,
@@ -325,24 +237,36 @@ static bool prepare(struct migration *self)
     return true;
 }
 
+/* Returns how long a VIP may be vacant before this node gives up its drain. After a loss, only the
+ * keepalived of a host that is not prepared yet can still take the VIP, and it must come first. */
+static int vacancy_ms(const struct migration *self, enum progress_loss loss)
+{
+    if (loss == LOSS_NONE)
+        return TAKEOVER_MS;
+    return (loss == LOSS_OF_HOST ? VRRP_ADVERTS : 1) * migration_advert_ms(self);
+}
+
 static bool watch(struct migration *self)
 {
     struct snapshot *before = NULL;
+    enum progress_loss loss = LOSS_NONE;
 
     self->reports_migration = true;
     (void)find_local_addresses(self);
     for (;;) {
-        if (refresh_status(self) && progress_is_ready(self->facts)) {
+        if (migration_refresh_status(self) && progress_is_ready(self->facts)) {
+            if (before != NULL && loss == LOSS_NONE)
+                loss = progress_find_loss(before, self->facts);
             if (before != NULL && progress_has_released(before, self->facts)) {
+                /* keepalived may have moved a VIP meanwhile. */
                 if (self->conf.hook.count > 0)
-                    (void)find_local_addresses(
-                        self); /* keepalived may have moved a VIP meanwhile */
-                (void)stop_keepalived(self);
+                    (void)find_local_addresses(self);
+                (void)migration_stop_keepalived(self);
             }
             /* Check twice that keepalived has no VIP left: a node in state fault retries
              * periodically, and reports no conflict during a retry. */
             if (!progress_awaits_routed(self->facts) && !progress_keepalived_holds(self->facts) &&
-                !(wait_until(self, is_served, TAKEOVER_MS) &&
+                !(wait_until(self, is_served, vacancy_ms(self, loss)) &&
                   progress_keepalived_holds(self->facts)))
                 break;
             snapshot_free(before);
@@ -351,11 +275,12 @@ static bool watch(struct migration *self)
         (void)poll(NULL, 0, is_master(self) ? POLL_MS : IDLE_POLL_MS);
     }
     snapshot_free(before);
-    (void)wait_until(self, progress_has_holders, TAKEOVER_MS);
-    request_for_other_vips(self, CONTROL_UNDRAIN);
+    if (loss == LOSS_NONE)
+        (void)wait_until(self, progress_has_holders, TAKEOVER_MS);
+    migration_request_for_other_vips(self, CONTROL_UNDRAIN);
     while (keepalived_is_stopping()) /* the notify scripts wait for the next request */
         (void)poll(NULL, 0, IDLE_POLL_MS);
-    notify(self, CONTROL_MIGRATED);
+    migration_notify(self, CONTROL_MIGRATED);
     return true;
 }
 
@@ -367,11 +292,12 @@ static bool is_complete(const struct snapshot *facts)
 /* Stops keepalived, and waits until the cluster holds every VIP. */
 static bool take_over(struct migration *self)
 {
-    if (!disable_keepalived(self) || !stop_keepalived(self))
+    if (!migration_disable_keepalived(self) || !migration_stop_keepalived(self))
         return false;
     (void)wait_until(self, is_complete, TAKEOVER_MS);
     if (!progress_awaits_routed(self->facts))
-        request_for_other_vips(self, CONTROL_UNDRAIN); /* a reboot may have killed the watcher */
+        migration_request_for_other_vips(
+            self, CONTROL_UNDRAIN); /* a reboot may have killed the watcher */
     return wait_until(self, is_complete, TAKEOVER_MS) ||
            CLI_FAIL(false, self->err,
                     "keepalived has stopped, but the cluster does not hold every VIP.\nSee "
@@ -382,7 +308,7 @@ static bool finish(struct migration *self)
 {
     if (keeps_balancer(self))
         return report_balancer(self);
-    if (!refresh_status(self) || !progress_is_ready(self->facts))
+    if (!migration_refresh_status(self) || !progress_is_ready(self->facts))
         return CLI_FAIL(false, self->err,
                         "vipgossipd is not ready.\nRun 'vipgossip migrate prepare' first.");
     if (!progress_allows_finish(self->facts, self->err) || !find_local_addresses(self))
@@ -403,10 +329,10 @@ static bool finish(struct migration *self)
     }
     /* The notify scripts wait for this report to end, even if the watcher is gone. */
     if (is_master(self))
-        notify(self, CONTROL_MIGRATING);
+        migration_notify(self, CONTROL_MIGRATING);
     const bool is_done = take_over(self);
 
-    notify(self, CONTROL_MIGRATED);
+    migration_notify(self, CONTROL_MIGRATED);
     if (is_done)
         (void)fputs("keepalived has stopped, and vipgossip serves every VIP.\n"
                     "Test a failover as soon as a short outage is acceptable, and watch from a "
@@ -417,93 +343,6 @@ static bool finish(struct migration *self)
                     "With a database, wait before each move until the hosts have the same data.\n",
                     self->out);
     return is_done;
-}
-
-/* Returns true if keepalived may start while vipgossip still holds the VIPs. Scripts, services and
- * virtual MAC addresses would collide. */
-static bool can_overlap(const struct conf *conf)
-{
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        if (conf->vips[i].services.count > 0 || conf->vips[i].has_mac)
-            return false;
-    return conf->notify_count == 0;
-}
-
-/* Starts keepalived, and checks after `wait_ms` that it still runs. */
-static bool start_keepalived(const struct migration *self, int wait_ms)
-{
-    const char *verb = keepalived_balances(&self->conf) ? "reload-or-restart" : "start";
-
-    if (!RUN(self, "systemctl", verb, "keepalived"))
-        return false;
-    (void)poll(NULL, 0, wait_ms);
-    return !keepalived_has_failed(&self->conf);
-}
-
-static bool stop_daemon(const struct migration *self)
-{
-    return RUN(self, "systemctl", "--quiet", "disable", "--now", "vipgossipd");
-}
-
-static bool report_no_rollback(const struct migration *self)
-{
-    return CLI_FAIL(false, self->err,
-                    "vipgossipd keeps serving on this host. Fix the above, and repeat this "
-                    "command.\nUntil then, run 'systemctl enable --now vipgossipd' on the other "
-                    "hosts, or there is no failover.");
-}
-
-/* Replaces the last vipgossipd with keepalived. If keepalived fails, vipgossipd serves again. */
-static bool hand_back(const struct migration *self)
-{
-    const int interval_ms = (int)(self->conf.interval_ns / (UINT64_C(1000) * MS_PER_S));
-    const int master_ms =
-        VRRP_ADVERTS * (interval_ms > MS_PER_S ? interval_ms : MS_PER_S) + MS_PER_S;
-    const bool overlaps = can_overlap(&self->conf);
-
-    /* With an init script, `enable --now` would start nothing. */
-    if (!RUN(self, "systemctl", "--quiet", "enable", "keepalived"))
-        return report_no_rollback(self);
-    if (!overlaps && !stop_daemon(self))
-        return false;
-    if (start_keepalived(self, overlaps ? master_ms : START_MS))
-        return !overlaps || stop_daemon(self);
-    cli_error(self->err, "keepalived has failed, or has none of the VIPs.\n"
-                         "See 'journalctl -u keepalived'.");
-    (void)disable_keepalived(self);
-    (void)stop_keepalived(self);
-    return RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") &&
-           report_no_rollback(self);
-}
-
-static bool roll_back(struct migration *self)
-{
-    const bool is_last = refresh_status(self) && !progress_has_peer(self->facts) &&
-                         !progress_keepalived_holds(self->facts);
-    const bool is_watched = RUN(self, "systemctl", "--quiet", "is-active", WATCHER_UNIT);
-    /* keepalived on another host may still have a routed VIP. */
-    const bool stays_drained = is_watched && progress_awaits_routed(self->facts);
-    const char *start = keepalived_start_command(&self->conf);
-    char path[PATH_MAX];
-
-    /* Other hosts only get the message: a node that was added later may never have had keepalived.
-     */
-    if (!keepalived_can_start(&self->conf, self->err) && is_last)
-        return report_no_rollback(self);
-    if (is_watched)
-        (void)RUN(self, "systemctl", "stop", WATCHER_UNIT);
-    if (is_watched && !stays_drained)
-        request_for_other_vips(self, CONTROL_UNDRAIN);
-    if (!(is_last ? hand_back(self) : stop_daemon(self)))
-        return false;
-    (void)snprintf(path, sizeof(path), DRAIN_FILE, self->conf.state_dir);
-    if (stays_drained)
-        (void)unlink(path);
-    (void)fprintf(
-        self->out,
-        "vipgossipd has stopped%s.\nWhen it has stopped on every host, run '%s' on each.\n",
-        is_last ? ", and keepalived takes over on this host" : "", start);
-    return true;
 }
 
 /* Advises an import only if that would not overwrite a configuration. */
@@ -550,7 +389,8 @@ int migrate_command(const struct invocation *invocation)
     static const struct {
         const char *name;
         bool (*run)(struct migration *self);
-    } steps[] = {{"prepare", prepare}, {"watch", watch}, {"finish", finish}, {"back", roll_back}};
+    } steps[] = {
+        {"prepare", prepare}, {"watch", watch}, {"finish", finish}, {"back", rollback_run}};
 
     for (size_t i = 0; invocation->operand != NULL && i < ARRAY_SIZE(steps); i++)
         if (strcmp(steps[i].name, invocation->operand) == 0)

@@ -3,6 +3,7 @@
 
 #include "conf/routed.h"
 #include "shared/invocation.h"
+#include "status/peer.h"
 #include "status/pool.h"
 
 bool progress_is_ready(const struct snapshot *facts)
@@ -97,6 +98,26 @@ bool progress_has_released(const struct snapshot *before, const struct snapshot 
                 return true;
     }
     return false;
+}
+
+enum progress_loss progress_find_loss(const struct snapshot *before, const struct snapshot *now)
+{
+    enum progress_loss ret = LOSS_NONE;
+
+    EACH_VIP (vip, now) {
+        const struct snapshot_vip *former = snapshot_vip(before, vip->name);
+
+        EACH_NODE (node, now) {
+            if (!snapshot_has(&former->taken_on, node->name) ||
+                snapshot_has(&vip->taken_on, node->name))
+                continue;
+            if (!peer_is_live(node))
+                return LOSS_OF_HOST;
+            if (peer_is_unhealthy(node, vip->name))
+                ret = LOSS_OF_SERVICE;
+        }
+    }
+    return ret;
 }
 
 static bool nodes_allow_finish(const struct snapshot *facts, FILE *err)

@@ -31,5 +31,15 @@ bool progress_has_peer(const struct snapshot *facts);
 /* Returns true if keepalived on a live node released a VIP between the two snapshots. */
 bool progress_has_released(const struct snapshot *before, const struct snapshot *now);
 
+/* Why a master's node will not take a VIP that its keepalived no longer has. */
+enum progress_loss {
+    LOSS_NONE,
+    LOSS_OF_SERVICE, /* keepalived has released the VIP, and the node is unhealthy */
+    LOSS_OF_HOST,    /* the node has died or left */
+};
+
+/* Returns the loss that happened between the two snapshots. */
+enum progress_loss progress_find_loss(const struct snapshot *before, const struct snapshot *now);
+
 /* Returns true if keepalived can stop. Otherwise prints the reason and the remedy to `err`. */
 bool progress_allows_finish(const struct snapshot *facts, FILE *err);

@@ -178,7 +178,7 @@ static bool is_needed_by_others(const struct unit *unit)
 /* Returns true after a message. `tie` is that of another unit on keepalived. */
 static bool refuse_dependent(const struct tie *tie, FILE *err)
 {
-    struct unit_word victim;
+    struct unit_word victim = {""};
 
     if (!tie->dependency->passes_stop || ends_with_disable(tie) ||
         !find_victim(tie->unit, 1, &victim))
@@ -191,7 +191,7 @@ static bool refuse_dependent(const struct tie *tie, FILE *err)
 static bool refuse_needed(const struct tie *tie, FILE *err)
 {
     const struct unit *needed = tie->needed;
-    struct unit_word victim;
+    struct unit_word victim = {""};
 
     if (!tie->dependency->needs || !unit_has(needed, "StopWhenUnneeded", "yes") ||
         is_needed_by_others(needed) || !find_victim(needed, 1, &victim))

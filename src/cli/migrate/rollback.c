@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: MIT
+#include "rollback.h"
+
+#include "keepalived.h"
+#include "progress.h"
+
+#include "ipc/control.h"
+#include "shared/invocation.h"
+
+#include <limits.h>
+#include <poll.h>
+#include <unistd.h>
+
+#define START_MS 1000 /* keepalived exits within this time if its configuration is unusable */
+
+/* Returns true if keepalived may start while vipgossip still holds the VIPs. Scripts, services and
+ * virtual MAC addresses would collide. */
+static bool can_overlap(const struct conf *conf)
+{
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        if (conf->vips[i].services.count > 0 || conf->vips[i].has_mac)
+            return false;
+    return conf->notify_count == 0;
+}
+
+/* Starts keepalived, and checks after `wait_ms` that it still runs. */
+static bool start_keepalived(const struct migration *self, int wait_ms)
+{
+    const char *verb = keepalived_balances(&self->conf) ? "reload-or-restart" : "start";
+
+    if (!RUN(self, "systemctl", verb, "keepalived"))
+        return false;
+    (void)poll(NULL, 0, wait_ms);
+    return !keepalived_has_failed(&self->conf);
+}
+
+static bool stop_daemon(const struct migration *self)
+{
+    return RUN(self, "systemctl", "--quiet", "disable", "--now", "vipgossipd");
+}
+
+static bool report_no_rollback(const struct migration *self)
+{
+    return CLI_FAIL(false, self->err,
+                    "vipgossipd keeps serving on this host. Fix the above, and repeat this "
+                    "command.\nUntil then, run 'systemctl enable --now vipgossipd' on the other "
+                    "hosts, or there is no failover.");
+}
+
+/* Replaces the last vipgossipd with keepalived. If keepalived fails, vipgossipd serves again. */
+static bool hand_back(const struct migration *self)
+{
+    const bool overlaps = can_overlap(&self->conf);
+
+    /* With an init script, `enable --now` would start nothing. */
+    if (!RUN(self, "systemctl", "--quiet", "enable", "keepalived"))
+        return report_no_rollback(self);
+    if (!overlaps && !stop_daemon(self))
+        return false;
+    if (start_keepalived(self,
+                         overlaps ? VRRP_ADVERTS * migration_advert_ms(self) + MS_PER_S : START_MS))
+        return !overlaps || stop_daemon(self);
+    cli_error(self->err, "keepalived has failed, or has none of the VIPs.\n"
+                         "See 'journalctl -u keepalived'.");
+    (void)migration_disable_keepalived(self);
+    (void)migration_stop_keepalived(self);
+    return RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") &&
+           report_no_rollback(self);
+}
+
+bool rollback_run(struct migration *self)
+{
+    const bool is_last = migration_refresh_status(self) && !progress_has_peer(self->facts) &&
+                         !progress_keepalived_holds(self->facts);
+    const bool is_watched = RUN(self, "systemctl", "--quiet", "is-active", WATCHER_UNIT);
+    /* keepalived on another host may still have a routed VIP. */
+    const bool stays_drained = is_watched && progress_awaits_routed(self->facts);
+    const char *start = keepalived_start_command(&self->conf);
+    char path[PATH_MAX];
+
+    /* Other hosts only get the message: a node that was added later may never have had keepalived.
+     */
+    if (!keepalived_can_start(&self->conf, self->err) && is_last)
+        return report_no_rollback(self);
+    if (is_watched)
+        (void)RUN(self, "systemctl", "stop", WATCHER_UNIT);
+    if (is_watched && !stays_drained)
+        migration_request_for_other_vips(self, CONTROL_UNDRAIN);
+    if (!(is_last ? hand_back(self) : stop_daemon(self)))
+        return false;
+    (void)snprintf(path, sizeof(path), DRAIN_FILE, self->conf.state_dir);
+    if (stays_drained)
+        (void)unlink(path);
+    (void)fprintf(
+        self->out,
+        "vipgossipd has stopped%s.\nWhen it has stopped on every host, run '%s' on each.\n",
+        is_last ? ", and keepalived takes over on this host" : "", start);
+    return true;
+}

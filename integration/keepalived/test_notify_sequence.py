@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import cluster, container, daemon, network, parity
+from lab import cluster, container, daemon, network, parity, timing
 
 pytestmark = [pytest.mark.root("switch users"),
               pytest.mark.skipif(not shutil.which("keepalived"),
@@ -179,6 +179,31 @@ def test_a_failed_check_and_a_lost_link_are_faults_and_their_end_a_preemption(st
     story.step(lambda pair: pair.file("n2", "fails").touch(), n2="FAULT")
     story.step(lambda pair: pair.file("n1", "fails").touch(), {Variables: {}}, n1="FAULT")
     story.step(lambda pair: None)
+
+
+def seconds_until_master(pair):
+    pair.file("n1", "calls").write_text("")
+    started = time.monotonic()
+    Story([pair]).step(lambda pair: pair.start("n1"), n1="BACKUP MASTER")
+    return time.monotonic() - started
+
+
+@timing.sensitive()
+def test_an_address_that_a_crash_has_left_behind_delays_no_call():
+    """The scripts wait 1.5 s for a keepalived that stops, but not for the daemon's own leftover."""
+    with contextlib.ExitStack() as stack:
+        pair = Imported(stack, stack.enter_context(parity.scripts()))
+        one = pair.daemons["n1"]
+        one.file.write_text(re.sub("^ *(pause_tolerance|preempt_delay) .*", "",
+                                   one.file.read_text(), flags=re.M))
+        seconds_until_master(pair)
+        one.stop()
+        after_a_stop = seconds_until_master(pair)
+        one.kill()
+        assert parity.places(pair.net, cluster.VIP) == {"n1 eth0"}
+        after_a_crash = seconds_until_master(pair)
+        print(f"MASTER: {after_a_stop:.2f} s after a stop, {after_a_crash:.2f} s after a crash")
+        assert after_a_crash < after_a_stop + 0.75
 
 
 def test_a_reload_calls_nothing_and_a_stop_calls_stop(story):

@@ -1,0 +1,339 @@
+# SPDX-License-Identifier: MIT
+"""The switch from keepalived and the way back stop no healthy service. The hosts have systemd,
+Debian's keepalived and nginx."""
+import contextlib
+import re
+import shutil
+import socket
+import time
+
+import pytest
+
+from lab import cluster as lab_cluster
+from lab import network, server_host, systemd
+
+pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
+
+VIP = lab_cluster.VIP
+UNITS = server_host.UNITS
+CONF = "/etc/keepalived/keepalived.conf"
+PREPARE = "vipgossip migrate prepare </root/cluster.key"
+DOWNLOAD_BYTES = 64 << 20  # more than the sockets can buffer
+INSTANCE = """vrrp_instance web {{
+    interface eth0
+    virtual_router_id 51
+    priority {priority}
+    virtual_ipaddress {{
+        {vip}
+    }}
+    {more}
+}}
+"""
+NOTIFY = "".join(f'notify_{state} "/etc/keepalived/role {state}"\n'
+                 for state in ("master", "backup", "fault"))
+ROLE = """#!/bin/sh
+echo "$1" >>/var/log/calls
+if [ "$1" = master ]; then {start}; else {stop}; fi
+"""
+NGINX = """pid /run/nginx.pid;
+events {{}}
+http {{ server {{ listen 80; location = / {{ return 200 {name}; }} root /srv; }} }}
+"""
+ONESHOT = """[Unit]
+Requires=keepalived.service
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart={}
+"""
+SLEEPER = "[Service]\nExecStart=/bin/sleep infinity\n"
+
+
+class Hosts:
+    """Hosts that have booted, and that run nothing yet. n1 has the highest priority."""
+
+    def __init__(self, cluster):
+        self.cluster = cluster
+        self.all = [self.boot(name) for name in cluster.nodes]
+        self.master, self.backup = self.all[0], self.all[-1]
+
+    def boot(self, name):
+        host = server_host.ServerHost(self.cluster.net, name)
+        self.cluster.closers += [host.close, host.print_journal]
+        host.put("/root/cluster.key", self.cluster.key, 0o600)
+        host.put("/etc/nginx/nginx.conf", NGINX.format(name=name))
+        host.put("/etc/keepalived/role", ROLE.format(
+            start="systemctl start nginx", stop="systemctl stop nginx"), 0o755)
+        host.put("/var/log/calls", "")
+        host.boot()
+        return host
+
+    def put(self, path, text, mode=0o644):
+        for host in self.all:
+            host.put(path, text, mode)
+
+    def each(self, line):
+        return [host.shell(line) for host in self.all]
+
+    def start(self, more="", command="systemctl enable --now keepalived"):
+        """Starts keepalived, and imports its configuration. Without scripts, nginx always runs."""
+        for host, priority in zip(self.all, (150, 100)):
+            host.put(CONF, INSTANCE.format(priority=priority, vip=VIP, more=more))
+            host.shell(f"systemctl daemon-reload; {'' if more else 'systemctl start nginx;'}"
+                       + command)
+            self.wait_served("n1")
+            if "vipgossip-scripts" in host.shell(
+                    "vipgossip import >/etc/vipgossip/vipgossip.conf", (0, 1)):
+                host.shell("systemctl enable --now vipgossip-scripts.socket")
+
+    def migrate(self):
+        """Returns what `prepare` has printed on the master."""
+        said = self.each(PREPARE)
+        self.each("vipgossip migrate finish")
+        self.wait_served("n1")
+        return said[0]
+
+    def roll_back(self):
+        self.backup.shell("vipgossip migrate back")
+        said = self.master.shell("vipgossip migrate back")
+        self.each(re.search(r"run '(.*)' on each", said)[1])
+
+    def assert_keepalived_fails_over(self):
+        self.wait_served("n1")
+        assert not any(host.runs("vipgossipd") for host in self.all)
+        self.master.shell("systemctl stop keepalived")
+        self.wait_served("n2")
+
+    def request(self, path):
+        with self.cluster.net.hosts[network.CLIENT].ns.inside():
+            connection = socket.create_connection((VIP, 80), 2)
+        connection.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
+        return connection
+
+    def server(self):
+        """Returns the name of the host that serves the client, or "" if none does."""
+        with contextlib.suppress(OSError), self.request("/") as connection:
+            return connection.makefile().read().rpartition("\n")[2]
+        return ""
+
+    def wait_served(self, name):
+        self.cluster.wait_until(lambda: self.server() == name, f"{name} serves the client", 30)
+
+
+@pytest.fixture
+def make_hosts(make_cluster):
+    if reason := systemd.missing() or (not shutil.which("nginx") and "nginx is not installed"):
+        pytest.skip(reason)
+    return lambda count=2: Hosts(make_cluster(count))
+
+
+def take_calls(host):
+    return host.shell("cat /var/log/calls; : >/var/log/calls").split()
+
+
+def test_a_download_survives_the_switch_and_keepalived_fails_over_after_a_rollback(make_hosts):
+    hosts = make_hosts()
+    hosts.each(f"truncate -s {DOWNLOAD_BYTES} /srv/file")
+    hosts.start(NOTIFY)
+    hosts.cluster.wait_until(lambda: take_calls(hosts.backup), "n2 has become a backup")
+    take_calls(hosts.master)
+    with hosts.request("/file") as connection, connection.makefile("rb") as download:
+        while download.readline().strip():
+            pass
+        first = download.read(1 << 20)
+        assert "warning" not in hosts.migrate()
+        time.sleep(4)
+        assert [take_calls(host) for host in hosts.all] == [["master"], ["backup"]]
+        assert len(first + download.read()) == DOWNLOAD_BYTES
+    assert "failover" in hosts.master.shell("vipgossip migrate finish")
+    hosts.roll_back()
+    hosts.assert_keepalived_fails_over()
+
+
+@pytest.mark.parametrize("has_watcher", (True, False))
+def test_a_service_that_dies_slowly_with_keepalived_is_started_again(make_hosts, has_watcher):
+    hosts = make_hosts()
+    hosts.put("/usr/local/bin/slow", "#!/bin/sh\ntrap 'sleep 5; exit' TERM\nnginx\n"
+              "while :; do sleep 1 & wait; done\n", 0o755)
+    hosts.put("/etc/keepalived/role", ROLE.format(
+        start="pgrep -x slow || setsid -f slow >/dev/null 2>&1", stop=":"), 0o755)
+    hosts.start(NOTIFY)
+    take_calls(hosts.master)
+    hosts.each(PREPARE)
+    if not has_watcher:
+        hosts.master.shell("systemctl stop vipgossip-migrate")
+    hosts.each("vipgossip migrate finish")
+    hosts.wait_served("n1")
+    assert take_calls(hosts.master) == ["master"]
+
+
+def drop_in(unit, text):
+    return {f"{UNITS}/{unit}.d/tie.conf": f"[Unit]\n{text}\n"}
+
+
+# The files of each tie. app.service runs, and would stop with keepalived.
+HARMFUL = [
+    *(drop_in("app.service", f"{key}=network.target \\\n keepalived.service")
+      for key in ("Requires", "BindsTo", "Requisite", "PartOf", "StopPropagatedFrom")),
+    drop_in("keepalived.service", "PropagatesStopTo=app.service"),
+    {f"{UNITS}/ha.target": "[Unit]\nBindsTo=keepalived.service\n",
+     **drop_in("app.service", "Requires=ha.target")},
+    {"/lib/systemd/system/app.service.d/tie.conf": "[Unit]\nRequires=keepalived.service\n"},
+    {"/lib/systemd/system/app.service": f"[Unit]\nRequires=keepalived.service\n{SLEEPER}"},
+    {f"{UNITS}/app.service": ONESHOT.format("/usr/bin/setsid -f sleep infinity")},
+    {**drop_in("keepalived.service", "Wants=app.service"),
+     **drop_in("app.service", "StopWhenUnneeded=yes")},
+]
+
+
+def follow_remedy(host, said):
+    """Does what an operator would do, also in place of an editor."""
+    if found := re.search(r"copy (\S+) to (\S+), remove (\S+) from \w+= in the copy", said):
+        host.shell(f"mkdir -p {found[2]} && cp {found[1]} {found[2]} && "
+                   f"sed -i s/{found[3]}// {found[2]}*")
+    elif found := re.search(r"remove (\S+) from \w+= with 'systemctl edit --full (\S+)'", said):
+        host.shell(f"sed s/{found[1]}// /lib/systemd/system/{found[2]} >{UNITS}/{found[2]}")
+    elif found := re.search(r"set (\S+) with 'systemctl edit (\S+)'", said):
+        host.put(f"{UNITS}/{found[2]}.d/zz.conf", f"[Unit]\n{found[1]}\n")
+    else:
+        found = re.search(r"remove (\S+) from \w+= in (/\S+),", said)
+        host.shell(f"sed -i s/{found[1]}// {found[2]}")
+    host.shell("systemctl daemon-reload")
+
+
+def tie(host, files, *running):
+    host.shell(f"systemctl stop app; rm -rf {UNITS}/app.* {UNITS}/ha.* {UNITS}/keepalived.*.d "
+               "/lib/systemd/system/app.*")
+    for path, text in {"/lib/systemd/system/app.service": SLEEPER, **files}.items():
+        host.put(path, text)
+    host.shell(f"systemctl daemon-reload && systemctl start keepalived {' '.join(running)}")
+
+
+def test_prepare_refuses_each_tie_that_stops_a_service_and_its_remedy_works(make_hosts):
+    hosts = make_hosts(1)
+    host = hosts.master
+    hosts.start()
+    host.put("/lib/systemd/system/app.service", SLEEPER)
+    for files in HARMFUL:
+        tie(host, files, "app")
+        said = host.shell(PREPARE, (1,))
+        assert "app.service would stop" in said, files
+        assert host.runs("keepalived") and not host.runs("vipgossipd")
+        host.shell("systemctl stop keepalived")
+        hosts.cluster.wait_until(lambda: not host.runs("app"), f"the refusal was right: {files}")
+        host.shell("systemctl start keepalived app")
+        follow_remedy(host, said)
+        host.shell("systemctl stop keepalived")
+        assert host.runs("app"), said
+
+
+# The files of each tie, whether app.service runs, and what `prepare` says about it.
+HARMLESS = [
+    ({}, True, ""),
+    (drop_in("app.service", "After=keepalived.service"), True, ""),
+    (drop_in("keepalived.service", "Wants=snmpd.service network.target"), True, ""),
+    (drop_in("app.service", "Wants=keepalived.service"), True, "app.service starts keepalived"),
+    (drop_in("app.service", "Upholds=keepalived.service"), True, "app.service starts keepalived"),
+    (drop_in("keepalived.service", "Wants=app.service"), True, "app.service starts at boot"),
+    (drop_in("keepalived.service", "PartOf=app.service"), True, "app.service stops, add a check"),
+    ({**drop_in("keepalived.service", "Before=app.service"),
+      **drop_in("app.service", "PartOf=keepalived.service")}, False, "app.service depends on"),
+    (drop_in("keepalived.service", "[Service]\nExecStartPre=/bin/true"), True, "ExecStartPre="),
+]
+
+
+def test_prepare_names_other_ties_and_goes_on(make_hosts):
+    hosts = make_hosts()
+    host = hosts.backup
+    hosts.start()
+    hosts.master.shell(PREPARE)
+    host.put("/lib/systemd/system/app.service", SLEEPER)
+    for files, runs, words in HARMLESS:
+        tie(host, files, *["app"] * runs)
+        said = host.shell(PREPARE)
+        assert words in said and ("warning" in said) == bool(words), (files, said)
+        assert host.runs("app") == runs
+    tie(host, {f"{UNITS}/app.service": ONESHOT.format("/bin/true")}, "app")
+    assert "app.service starts keepalived" in host.shell(PREPARE)
+    tie(host, drop_in("keepalived.service", "[Install]\nRequiredBy=app.service"))
+    host.shell("systemctl enable keepalived && systemctl start app")
+    assert "warning" not in host.shell(PREPARE) and host.runs("app")
+    assert hosts.server() == "n1"
+
+
+@pytest.mark.parametrize("command", ("systemd-run --scope keepalived",
+                                     "systemctl enable --now ha.service"))
+def test_a_keepalived_outside_its_unit_is_refused_and_the_remedy_works(make_hosts, command):
+    hosts = make_hosts()
+    if "ha.service" in command:
+        hosts.each(f"mv /lib/systemd/system/keepalived.service {UNITS}/ha.service")
+    hosts.start(command=command)
+    for host in hosts.backup, hosts.master:
+        said = host.shell(PREPARE, (1,))
+        assert hosts.server() == "n1" and not host.runs("vipgossipd")
+        host.shell(re.search(r"un '((kill|systemctl disable) .*?)'", said)[1])
+        hosts.cluster.wait_until(lambda host=host: host.call("pgrep", "keepalived").returncode,
+                                 "keepalived has stopped")
+        host.shell(PREPARE)
+    hosts.each("vipgossip migrate finish")
+    hosts.wait_served("n1")
+    hosts.master.shell("vipgossip drain")
+    hosts.wait_served("n2")
+
+
+def test_a_keepalived_for_other_addresses_is_not_refused(make_hosts):
+    hosts = make_hosts()
+    hosts.start()
+    hosts.backup.put("/etc/other.conf", INSTANCE.format(priority=9, vip="10.77.0.199", more="")
+                     .replace("id 51", "id 52"))
+    hosts.backup.shell("systemctl stop keepalived && systemd-run keepalived -nf /etc/other.conf")
+    hosts.migrate()
+
+
+# How to break keepalived, and how to repair it.
+BREAKAGES = [
+    ("systemctl mask keepalived", "systemctl unmask keepalived"),
+    ("mv /lib/systemd/system/keepalived.service /root",
+     "mv /root/keepalived.service /lib/systemd/system"),
+    ("mv /usr/sbin/keepalived /root", "mv /root/keepalived /usr/sbin"),
+    (f"mv {CONF} /root", f"mv /root/keepalived.conf {CONF}"),
+]
+
+
+@pytest.mark.two_holders("keepalived starts beside vipgossipd")
+@pytest.mark.parametrize("more", ("", NOTIFY), ids=("plain", "scripts"))
+def test_the_last_daemon_stays_if_keepalived_cannot_start(make_hosts, more):
+    hosts = make_hosts()
+    host = hosts.master
+    hosts.start(more)
+    hosts.migrate()
+    hosts.backup.shell("vipgossip migrate back")
+    pid = host.show("MainPID")
+    for damage, repair in BREAKAGES:
+        host.shell(f"{damage} && systemctl daemon-reload")
+        assert "vipgossipd keeps serving" in host.shell("vipgossip migrate back", (1,)), damage
+        assert host.show("MainPID") == pid and hosts.server() == "n1"
+        host.shell(f"{repair} && systemctl daemon-reload")
+    # Only a start shows this fault.
+    host.shell(f"sed -i s/eth0/eth9/ {CONF}")
+    assert "vipgossipd keeps serving" in host.shell("vipgossip migrate back", (1,))
+    hosts.wait_served("n1")
+    assert host.run("is-enabled", "vipgossipd", "keepalived").split() == ["enabled", "disabled"]
+    host.shell(f"sed -i s/eth9/eth0/ {CONF}")
+    hosts.roll_back()
+    hosts.assert_keepalived_fails_over()
+
+
+def test_the_way_back_works_with_an_init_script(make_hosts):
+    hosts = make_hosts()
+    with open("/etc/init.d/keepalived", encoding="utf-8") as script:
+        hosts.put("/etc/init.d/keepalived", script.read(), 0o755)
+    hosts.each("rm /lib/systemd/system/keepalived.service")
+    hosts.start(NOTIFY, "systemctl enable keepalived; systemctl start keepalived")
+    assert "warning" not in hosts.migrate()
+    hosts.backup.shell("vipgossip migrate back")
+    hosts.master.shell("mv /usr/sbin/keepalived /root")  # as after `apt remove`
+    assert "/usr/sbin/keepalived does not" in hosts.master.shell("vipgossip migrate back", (1,))
+    hosts.master.shell("mv /root/keepalived /usr/sbin")
+    hosts.roll_back()
+    hosts.assert_keepalived_fails_over()

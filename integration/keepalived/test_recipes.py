@@ -10,6 +10,7 @@ import time
 
 import pytest
 
+from lab import cluster as lab_cluster
 from lab import recipe_pair, recipes, stalls, systemd
 
 pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
@@ -63,7 +64,8 @@ class Judge:
         with self.event("failover", seconds):
             fault()
             pair.cluster.wait_until(lambda: pair.client.replies(time.monotonic() - 0.2)
-                                    and pair.cluster.holders() == {"n2"}, "n2 serves the client")
+                                    and pair.cluster.holders() == {"n2"}, "n2 serves the client",
+                                    seconds + lab_cluster.PATIENCE_SECONDS)
             pair.wait_served("n2", requests=60)
 
     def recover(self, repair):

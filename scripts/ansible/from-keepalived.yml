@@ -3,7 +3,8 @@
 # First keepalived stops on all hosts but one, which takes every VIP. Then vipgossip is deployed on
 # every host, where it claims nothing as long as keepalived serves. Then the last keepalived stops,
 # and vipgossip serves within 100 ms. If the deployment fails, that keepalived keeps serving: run
-# this again, or start the others. If the cluster is unhealthy afterwards, all hosts roll back.
+# this again, or start the others. All hosts roll back if the cluster is unhealthy afterwards, or
+# if a service that worked under keepalived is down. Notify scripts are not converted.
 ---
 - name: Find the keepalived masters
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
@@ -54,6 +55,12 @@
         __vipgossip_each: "{{ ansible_play_hosts
           | map('extract', hostvars, '__vipgossip_old_has') | list }}"
 
+    - name: Look at keepalived's scripts and at the services
+      ansible.builtin.include_role:
+        name: vipgossip
+        tasks_from: switch_record
+      when: __vipgossip_old_all | length > 0 or __vipgossip_old_runs
+
 # Once vipgossipd runs, both it and another keepalived would take what a keepalived gives up.
 - name: Gather all VIPs on one keepalived
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
@@ -85,9 +92,9 @@
       when: __vipgossip_old_serves and not ansible_check_mode
 
     - name: Restart keepalived on the other hosts if that failed
-      ansible.builtin.systemd:
-        name: keepalived
-        state: started
+      ansible.builtin.include_role:
+        name: vipgossip
+        tasks_from: switch_restore
       when: __vipgossip_lacking and __vipgossip_yields
 
     - name: Report the failure
@@ -129,12 +136,11 @@
       | map('extract', hostvars, '__vipgossip_old_serves') | map('default', false)
       | select('equalto', true) | list | length > 0 }}"
   tasks:
-    - name: Stop and disable the last keepalived
-      ansible.builtin.systemd:
-        name: keepalived
-        state: stopped
-        enabled: false
-      when: __vipgossip_old_serves
+    - name: Stop the last keepalived
+      ansible.builtin.include_role:
+        name: vipgossip
+        tasks_from: switch_stop
+      when: __vipgossip_any_served
 
     - name: Verify the cluster
       block:
@@ -156,6 +162,32 @@
           ansible.builtin.set_fact:
             __vipgossip_well: false
 
+    # deploy.yml accepts a service that is down. That will not do if the switch has stopped it.
+    - name: Verify the service
+      when:
+        - __vipgossip_all_well
+        - __vipgossip_any_served
+        - not ansible_check_mode
+      block:
+        - name: Compare the service with what keepalived served
+          ansible.builtin.include_role:
+            name: vipgossip
+            tasks_from: switch_verify
+      # A comparison that cannot be made is no reason to undo a migration.
+      rescue:
+        - name: Discard the comparison
+          ansible.builtin.set_fact:
+            __vipgossip_unserved: []
+
+        - name: Warn that the service was not verified
+          ansible.builtin.debug:
+            msg: "WARNING: could not verify the service after the switch. Test it from a client."
+
+    - name: Record that the service is down
+      ansible.builtin.set_fact:
+        __vipgossip_well: false
+      when: __vipgossip_unserved | default([]) | length > 0
+
     # A second run may find no keepalived that it could go back to.
     - name: Fail without a rollback
       ansible.builtin.fail:
@@ -167,13 +199,16 @@
         - not __vipgossip_any_served
 
     # One holder stays until the keepalived beside it is master, which then adds the address anew.
-    # Others start when it has done that, or one of them would have taken the address.
+    # Others start when it has done that, or one of them would have taken the address. No holder
+    # stays if the service is down: it could stop a `service` that notify_master has just started.
     - name: Roll back
       when: not __vipgossip_all_well
       vars:
-        __vipgossip_holds: "{{ inventory_hostname == ansible_play_hosts
+        __vipgossip_stays: "{{ '' if __vipgossip_unserved | default([]) else ansible_play_hosts
           | zip(ansible_play_hosts | map('extract', hostvars, '__vipgossip_has'))
           | selectattr(1) | map('first') | first | default('') }}"
+        __vipgossip_holds: "{{ inventory_hostname == __vipgossip_stays }}"
+        __vipgossip_enables: true
       block:
         - name: Find the holders
           ansible.builtin.include_role:
@@ -223,16 +258,34 @@
           failed_when: false
           when: __vipgossip_old_runs and __vipgossip_holds
 
-        - name: Start keepalived where it ran before
-          ansible.builtin.systemd:
-            name: keepalived
-            state: started
-            enabled: true
-          when: __vipgossip_old_runs
+        - name: Restore the last master
+          ansible.builtin.include_role:
+            name: vipgossip
+            tasks_from: switch_restore
+          when: __vipgossip_old_serves
+
+        - name: Restore the other hosts
+          ansible.builtin.include_role:
+            name: vipgossip
+            tasks_from: switch_restore
+          when: not __vipgossip_old_serves
 
         - name: Report the failure
           ansible.builtin.fail:
             msg: >-
-              Rolled back: keepalived serves again. vipgossip status reported:
+              Rolled back: keepalived
+              {{ 'runs again, but these units have not started: ' ~ __vipgossip_down | join(', ')
+              if __vipgossip_down else 'serves again' }}.
+              {{ __vipgossip_outage if __vipgossip_unserved | default([]) else __vipgossip_status }}
+          vars:
+            __vipgossip_down: "{{ (__vipgossip_restored.stdout | default('{}', true)
+              | from_json).down | default([]) }}"
+            __vipgossip_outage: >-
+              The switch left the service down
+              ({{ __vipgossip_faults | default([]) | join('; ') or 'its VIP kept moving' }}). Look
+              for a notify script that starts or stops it, and for a unit that depends on
+              keepalived. To keep notify scripts, use 'vipgossip migrate'.
+            __vipgossip_status: >-
+              vipgossip status reported:
               {{ __vipgossip_verdict.stdout_lines | default([], true) | first
               | default('nothing') }}

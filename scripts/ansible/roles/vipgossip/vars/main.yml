@@ -64,3 +64,12 @@ __vipgossip_wanted_addresses: >-
   {%- endfor -%}
   {{ wanted }}
 __vipgossip_address_form: "^([0-9]+[.]){3}[0-9]+$|:"
+# For from-keepalived.yml: the command that runs a script from standard input on a host, the script,
+# and what most of its steps need to know. A short vipgossip_wait must not condemn a slow service.
+__vipgossip_python: ["{{ ansible_facts.python.executable }}", "-"]
+__vipgossip_watcher: "{{ lookup('ansible.builtin.file', role_path ~ '/files/watch_service.py') }}"
+__vipgossip_watched:
+  tool: "{{ __vipgossip_ask }}"
+  addresses: "{{ __vipgossip_old_has }}"
+  own: "{{ __vipgossip_recorded.stdout | default('{}', true) | from_json }}"
+  seconds: "{{ [60, vipgossip_wait | int] | max }}"

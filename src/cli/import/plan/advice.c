@@ -234,8 +234,8 @@ static void note_variables(struct plan *plan, const struct plan_vip *vip)
     if (plan->hosts[0].is_container && vip->backup_wait_ms > 0 &&
         vip->backup_wait_ms == vip->preempt_delay_ms)
         note_add(plan->notes, REVIEW_OF(NULL),
-                 "If you use the variables instead of this file, set VIPGOSSIP_PREEMPT_DELAY=%s. "
-                 "keepalived leaves a notify script that time before it preempts.",
+                 "If you use the variables instead of this file, set VIPGOSSIP_PREEMPT_DELAY=%s "
+                 "too. keepalived leaves a notify script that time before it preempts.",
                  value_duration(plan->arena, vip->backup_wait_ms));
 }
 

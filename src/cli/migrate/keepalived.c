@@ -225,8 +225,8 @@ bool keepalived_can_start(const struct conf *conf, FILE *err)
     return ret;
 }
 
-/* Only an init script's unit is active without a process. Another unit may be starting a container.
- */
+/* An active unit without a keepalived process may still be starting a container. The unit of an
+ * init script, however, stays active after keepalived has exited. */
 bool keepalived_has_failed(const struct conf *conf)
 {
     const struct unit unit = unit_show(UNIT_KEEPALIVED);

@@ -13,8 +13,10 @@ bool keepalived_has_unit(void);
 /* Returns true while systemd is stopping keepalived's unit. */
 bool keepalived_is_stopping(void);
 
-/* Return true if keepalived runs as a load balancer; the second only if it manages no VIP. */
+/* Returns true if a running keepalived has a virtual_server. */
 bool keepalived_balances(const struct conf *conf);
+
+/* Returns true if a running keepalived has a virtual_server, and none manages a VIP. */
 bool keepalived_only_balances(const struct conf *conf);
 
 /* Returns false, after printing each cause and its fix, if stopping keepalived's unit would

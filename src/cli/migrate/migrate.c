@@ -107,12 +107,17 @@ static bool can_prepare(struct migration *self)
                     "nothing has been changed. Fix the above, and repeat this command.");
 }
 
+static bool is_complete(const struct snapshot *facts)
+{
+    return !progress_keepalived_holds(facts) && progress_has_holders(facts);
+}
+
 /* Returns true if the migration is complete, and keepalived was started again as a load balancer. A
  * repeated command leaves that keepalived alone. */
 static bool keeps_balancer(struct migration *self)
 {
-    return migration_refresh_status(self) && !progress_keepalived_holds(self->facts) &&
-           progress_has_holders(self->facts) && keepalived_only_balances(&self->conf);
+    return migration_refresh_status(self) && is_complete(self->facts) &&
+           keepalived_only_balances(&self->conf);
 }
 
 /* Fills in `absent` and `copies` from the addresses of this host. */
@@ -278,15 +283,11 @@ static bool watch(struct migration *self)
     if (loss == LOSS_NONE)
         (void)wait_until(self, progress_has_holders, TAKEOVER_MS);
     migration_request_for_other_vips(self, CONTROL_UNDRAIN);
-    while (keepalived_is_stopping()) /* the notify scripts wait for the next request */
+    /* The notify scripts run once the migration has ended, so keepalived must be gone by then. */
+    while (keepalived_is_stopping())
         (void)poll(NULL, 0, IDLE_POLL_MS);
     migration_notify(self, CONTROL_MIGRATED);
     return true;
-}
-
-static bool is_complete(const struct snapshot *facts)
-{
-    return !progress_keepalived_holds(facts) && progress_has_holders(facts);
 }
 
 /* Stops keepalived, and waits until the cluster holds every VIP. */
@@ -295,9 +296,9 @@ static bool take_over(struct migration *self)
     if (!migration_disable_keepalived(self) || !migration_stop_keepalived(self))
         return false;
     (void)wait_until(self, is_complete, TAKEOVER_MS);
+    /* The watcher does this too, but a reboot may have killed it. */
     if (!progress_awaits_routed(self->facts))
-        migration_request_for_other_vips(
-            self, CONTROL_UNDRAIN); /* a reboot may have killed the watcher */
+        migration_request_for_other_vips(self, CONTROL_UNDRAIN);
     return wait_until(self, is_complete, TAKEOVER_MS) ||
            CLI_FAIL(false, self->err,
                     "keepalived has stopped, but the cluster does not hold every VIP.\nSee "

@@ -45,6 +45,6 @@ bool migration_disable_keepalived(const struct migration *self);
 /* Stops keepalived, and undrains the VIPs that keepalived had on the uplink. */
 bool migration_stop_keepalived(const struct migration *self);
 
-/* Returns keepalived's advert_int, but at least a second. Import has made a longer one `interval`.
- */
+/* Returns keepalived's advert_int, but at least a second. Import converts a longer advert_int to
+ * `interval`. */
 int migration_advert_ms(const struct migration *self);

@@ -78,8 +78,8 @@ bool rollback_run(struct migration *self)
     const char *start = keepalived_start_command(&self->conf);
     char path[PATH_MAX];
 
-    /* Other hosts only get the message: a node that was added later may never have had keepalived.
-     */
+    /* Only the last host refuses. The others print the message and go on, because a node that was
+     * added later may never have had keepalived. */
     if (!keepalived_can_start(&self->conf, self->err) && is_last)
         return report_no_rollback(self);
     if (is_watched)

@@ -232,8 +232,11 @@ bool doctor_is_closed(const char *path, const struct passwd *user, char why[stat
  * the line had no warning, and all of them can at least start. */
 bool doctor_say_commands(const struct doctor *doctor, struct doctor_line *line);
 
-/* --- keepalived, doctor_conflict.c --- */
+/* --- keepalived, doctor_keepalived.c --- */
 
+/* Returns a VIP's address that a file of keepalived contains, or NULL. */
+const struct conf_address *doctor_find_keepalived_file(const struct doctor *doctor,
+                                                       char ret_path[static DOCTOR_PATH_MAX]);
 /* Returns whether keepalived is configured with a VIP here, and `vipgossip migrate` can replace it.
  * That command, not the operator, should then enable and start vipgossipd. */
 bool doctor_has_keepalived_setup(const struct doctor *doctor);

@@ -6,7 +6,6 @@
 #include "doctor.h"
 
 #include "common/array.h"
-#include "import/survey.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -172,43 +171,12 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
 }
 
-bool doctor_keepalived_only_balances(const struct doctor *doctor)
-{
-    const long pid = doctor_find_process(doctor, "keepalived");
-
-    return doctor->has_conf &&
-           survey_only_balances(survey_keepalived(doctor->root, pid, &doctor->conf));
-}
-
-/* Returns a VIP's address that a file of keepalived contains, or NULL. A virtual_server names the
- * VIP too, but does not add it. */
-static const struct conf_address *find_keepalived_file(const struct doctor *doctor,
-                                                       char ret_path[static DOCTOR_PATH_MAX])
-{
-    if (doctor_keepalived_only_balances(doctor))
-        return NULL;
-    for (unsigned i = 0; doctor->has_conf && i < doctor->conf.address_count; i++) {
-        const struct conf_address *address = &doctor->conf.addresses[i];
-
-        if (doctor_mentions(doctor, "/etc/keepalived", CONF_ADDRESS_STRING(address), ret_path))
-            return address;
-    }
-    return NULL;
-}
-
-bool doctor_has_keepalived_setup(const struct doctor *doctor)
-{
-    char path[DOCTOR_PATH_MAX];
-
-    return doctor_has_systemd(doctor) && find_keepalived_file(doctor, path) != NULL;
-}
-
 void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
 {
     char path[DOCTOR_PATH_MAX];
     long pid;
     const char *daemon = doctor_find_other_daemon(doctor, &pid);
-    const struct conf_address *address = find_keepalived_file(doctor, path);
+    const struct conf_address *address = doctor_find_keepalived_file(doctor, path);
     const bool mentions = address != NULL;
 
     if (mentions && daemon != NULL) {

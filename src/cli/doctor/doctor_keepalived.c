@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: MIT
+/* Finds out how keepalived is set up on this host, for the checks that have to allow for it. */
+#include "doctor.h"
+
+#include "import/survey.h"
+
+bool doctor_keepalived_only_balances(const struct doctor *doctor)
+{
+    const long pid = doctor_find_process(doctor, "keepalived");
+
+    return doctor->has_conf &&
+           survey_only_balances(survey_keepalived(doctor->root, pid, &doctor->conf));
+}
+
+/* A virtual_server contains the VIP too, but does not add it. */
+const struct conf_address *doctor_find_keepalived_file(const struct doctor *doctor,
+                                                       char ret_path[static DOCTOR_PATH_MAX])
+{
+    if (doctor_keepalived_only_balances(doctor))
+        return NULL;
+    for (unsigned i = 0; doctor->has_conf && i < doctor->conf.address_count; i++) {
+        const struct conf_address *address = &doctor->conf.addresses[i];
+
+        if (doctor_mentions(doctor, "/etc/keepalived", CONF_ADDRESS_STRING(address), ret_path))
+            return address;
+    }
+    return NULL;
+}
+
+bool doctor_has_keepalived_setup(const struct doctor *doctor)
+{
+    char path[DOCTOR_PATH_MAX];
+
+    return doctor_has_systemd(doctor) && doctor_find_keepalived_file(doctor, path) != NULL;
+}

@@ -4,6 +4,7 @@
 #include "ties.h"
 #include "unit.h"
 
+#include "import/balancing.h"
 #include "import/survey.h"
 #include "servers/running.h"
 #include "shared/invocation.h"
@@ -152,13 +153,11 @@ void keepalived_warn(const struct conf *conf, FILE *err)
     ties_warn(&unit, err);
     unit_free(unit);
     if (all.balances && all.manager != 0)
-        cli_error(err, "warning: keepalived has a virtual_server, and balancing ends with the "
-                       "migration.\n"
-                       "If you need it, do this on each host once all have run 'finish':\n"
-                       "  - Back up /etc/keepalived and its scripts. A rollback needs them.\n"
-                       "  - Remove the vrrp_instance and vrrp_sync_group sections, and any "
-                       "command that stops keepalived.\n"
-                       "  - Run 'systemctl enable --now keepalived'.");
+        cli_error(err,
+                  "warning: keepalived has a virtual_server, and balancing ends with the "
+                  "migration.\nIf you need it, " BALANCING_WHEN "\n  - %s\n  - %s\n  - %s\n  - %s",
+                  BALANCING_BACK_UP, BALANCING_REMOVE_SECTIONS, BALANCING_REMOVE_STOPS,
+                  BALANCING_START);
 }
 
 /* --- starting --- */

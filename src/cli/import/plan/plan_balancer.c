@@ -5,6 +5,7 @@
  */
 #include "plan/plan_balancer.h"
 
+#include "import/balancing.h"
 #include "plan/advice.h"
 
 #include <string.h>
@@ -131,15 +132,14 @@ static void note_balancing(struct plan *plan, const struct statement *section)
                  section->words[0]);
         return;
     }
-    note_step(&what.steps, "Back up /etc/keepalived and its scripts. A rollback needs them.");
-    note_step(&what.steps, "Remove the vrrp_instance and vrrp_sync_group sections.");
+    note_step(&what.steps, BALANCING_BACK_UP);
+    note_step(&what.steps, BALANCING_REMOVE_SECTIONS);
     if (advice_has_mention(plan))
-        note_step(&what.steps, "Remove the commands that stop keepalived from your scripts.");
-    note_step(&what.steps, "Run 'systemctl enable --now keepalived'.");
+        note_step(&what.steps, BALANCING_REMOVE_STOPS);
+    note_step(&what.steps, BALANCING_START);
     note_add(plan->notes, &what,
              "%s: not converted, because vipgossip does no load balancing. Balancing ends with the "
-             "migration. If you need it, set up HAProxy first, or do this on each host once all "
-             "have run 'finish':",
+             "migration. If you need it, set up HAProxy first, or " BALANCING_WHEN,
              section->words[0]);
 }
 

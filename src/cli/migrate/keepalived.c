@@ -2,12 +2,12 @@
 #include "keepalived.h"
 
 #include "ties.h"
-#include "unit.h"
 
 #include "import/balancing.h"
 #include "import/survey.h"
 #include "servers/running.h"
 #include "shared/invocation.h"
+#include "shared/unit.h"
 #include "status/advice.h"
 #include "text/textfile.h"
 

@@ -21,7 +21,6 @@
  *   progress    the stage of the migration, from the daemon's status
  *   keepalived  whether this host's keepalived can be stopped and started
  *   ties        dependencies between keepalived's unit and other units
- *   unit        what systemd knows about a unit
  */
 #include "migrate/command.h"
 

@@ -2,7 +2,7 @@
 /* ties: the dependencies between keepalived's unit and other units, which import cannot see. */
 #pragma once
 
-#include "unit.h"
+#include "shared/unit.h"
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "unit.h"
+#include "shared/unit.h"
 
 #include "shared/output.h"
 
@@ -11,8 +11,13 @@
 
 struct unit unit_show(const char *name)
 {
+    return unit_show_with("systemctl", name);
+}
+
+struct unit unit_show_with(const char *systemctl, const char *name)
+{
     const struct output output =
-        output_open((const char *const[]){"systemctl", "show", "--", name, NULL});
+        output_open((const char *const[]){systemctl, "show", "--", name, NULL});
     char *text = NULL;
     size_t capacity = 0;
     const ssize_t size =

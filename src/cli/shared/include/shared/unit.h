@@ -20,6 +20,8 @@ struct unit {
 
 /* The caller must call unit_free(), even after a failure. */
 struct unit unit_show(const char *name);
+/* The same, with the path of systemctl, so that a test can provide its own. */
+struct unit unit_show_with(const char *systemctl, const char *name);
 void unit_free(struct unit unit);
 
 /* Returns the value of a property, or "". */

@@ -125,9 +125,9 @@ class Statements(unittest.TestCase):
         reached = {ROOT / link.rstrip("/") for link in links}
         self.assertEqual([page for page in DOCS if not {page, page.parent} & reached], [])
 
-    def test_only_the_upgrade_page_names_a_release(self):
+    def test_only_the_upgrade_pages_name_a_release(self):
         pages = [page for page in (README, *DOCS, *ROOT.glob("src/man/*.[58]"))
-                 if page.name != "UPGRADE.md"]
+                 if page.name not in ("UPGRADE.md", "OLDER-UPGRADES.md")]
         # Output and measurements may name the version that produced them.
         release = re.compile(r"(?<![\w.])(?<!vipgossipd )[01]\.\d+\.0\b(?!\.\d)")
         self.assertEqual([page.name for page in pages if release.search(read(page))], [])

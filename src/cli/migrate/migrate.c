@@ -17,6 +17,9 @@
  * The modules. Each calls only those below it.
  *   migrate     the command, and the steps of the switch
  *   rollback    the way back
+ *   boot_order  keepalived's place in the boot, for vipgossipd
+ *   watcher     the unit that runs the step `watch`
+ *   unit_file   writes and deletes those two units
  *   migration   the state of a step, and what the steps share
  *   progress    the stage of the migration, from the daemon's status
  *   keepalived  whether this host's keepalived can be stopped and started
@@ -24,10 +27,12 @@
  */
 #include "migrate/command.h"
 
+#include "boot_order.h"
 #include "keepalived.h"
 #include "migration.h"
 #include "progress.h"
 #include "rollback.h"
+#include "watcher.h"
 
 #include "common/array.h"
 #include "common/clock.h"
@@ -187,14 +192,11 @@ static bool drain_routed_vips(struct migration *self)
     return true;
 }
 
-static bool start_watcher(const struct migration *self)
+/* Ends the drains of the migration. The watcher then has no reason to start again. */
+static void end_drains(const struct migration *self)
 {
-    char program[PATH_MAX] = "";
-
-    return RUN(self, "systemctl", "--quiet", "is-active", WATCHER_UNIT) ||
-           (readlink("/proc/self/exe", program, sizeof(program) - 1) > 0 &&
-            RUN(self, "systemd-run", "--quiet", "--collect", "--unit", WATCHER_UNIT, program,
-                "migrate", "watch"));
+    migration_request_for_other_vips(self, CONTROL_UNDRAIN);
+    watcher_retire(self);
 }
 
 static bool is_served(const struct snapshot *facts)
@@ -218,7 +220,8 @@ static bool prepare(struct migration *self)
     keepalived_warn(&self->conf, self->err);
     self->reports_migration = true;
     if (!install_key(self) || !drain_routed_vips(self) ||
-        !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
+        !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") ||
+        !boot_order_keep(self->out, self->err))
         return false;
     if (!wait_until(self, progress_is_ready, READY_MS))
         return CLI_FAIL(false, self->err,
@@ -229,8 +232,8 @@ static bool prepare(struct migration *self)
         (!is_master(self) && !migration_stop_keepalived(self)))
         return false;
     migration_request_for_other_vips(self, CONTROL_DRAIN);
-    if (!start_watcher(self)) {
-        migration_request_for_other_vips(self, CONTROL_UNDRAIN);
+    if (!watcher_start(self)) {
+        end_drains(self);
         return false;
     }
     (void)fprintf(self->out,
@@ -281,7 +284,7 @@ static bool watch(struct migration *self)
     snapshot_free(before);
     if (loss == LOSS_NONE)
         (void)wait_until(self, progress_has_holders, TAKEOVER_MS);
-    migration_request_for_other_vips(self, CONTROL_UNDRAIN);
+    end_drains(self);
     /* The notify scripts run once the migration has ended, so keepalived must be gone by then. */
     while (keepalived_is_stopping())
         (void)poll(NULL, 0, IDLE_POLL_MS);
@@ -295,9 +298,9 @@ static bool take_over(struct migration *self)
     if (!migration_disable_keepalived(self) || !migration_stop_keepalived(self))
         return false;
     (void)wait_until(self, is_complete, TAKEOVER_MS);
-    /* The watcher does this too, but a reboot may have killed it. */
+    /* The watcher does this too, but it may have been stopped. */
     if (!progress_awaits_routed(self->facts))
-        migration_request_for_other_vips(self, CONTROL_UNDRAIN);
+        end_drains(self);
     return wait_until(self, is_complete, TAKEOVER_MS) ||
            CLI_FAIL(false, self->err,
                     "keepalived has stopped, but the cluster does not hold every VIP.\nSee "
@@ -311,7 +314,8 @@ static bool finish(struct migration *self)
     if (!migration_refresh_status(self) || !progress_is_ready(self->facts))
         return CLI_FAIL(false, self->err,
                         "vipgossipd is not ready.\nRun 'vipgossip migrate prepare' first.");
-    if (!progress_allows_finish(self->facts, self->err) || !find_local_addresses(self))
+    if (!progress_allows_finish(self->facts, self->err) || !find_local_addresses(self) ||
+        !boot_order_keep(self->out, self->err))
         return false;
     /* A host on which keepalived has a routed VIP on the uplink skips this wait. Such hosts cannot
      * see each other's VIPs, and would wait for each other. */
@@ -323,6 +327,9 @@ static bool finish(struct migration *self)
                         "If keepalived has stopped on every host, run 'vipgossip undrain'.");
     if ((progress_keepalived_holds(self->facts) || progress_awaits_routed(self->facts)) &&
         !is_master(self)) {
+        /* Only the watcher can end this node's drains later. */
+        if (!watcher_start(self))
+            return false;
         (void)fprintf(self->out, "This host is done. keepalived still serves on another host: run "
                                  "'vipgossip migrate finish' there.\n");
         return true;

@@ -8,7 +8,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#define WATCHER_UNIT "vipgossip-migrate.service"
 #define DRAIN_FILE   "%s/drained" /* %s is state_dir */
 #define VRRP_ADVERTS 4            /* a lone keepalived becomes master within this many intervals */
 #define MS_PER_S     1000

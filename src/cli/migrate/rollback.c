@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "rollback.h"
 
+#include "boot_order.h"
 #include "keepalived.h"
 #include "progress.h"
+#include "watcher.h"
 
 #include "ipc/control.h"
 #include "shared/invocation.h"
@@ -72,7 +74,7 @@ bool rollback_run(struct migration *self)
 {
     const bool is_last = migration_refresh_status(self) && !progress_has_peer(self->facts) &&
                          !progress_keepalived_holds(self->facts);
-    const bool is_watched = RUN(self, "systemctl", "--quiet", "is-active", WATCHER_UNIT);
+    const bool is_watched = watcher_exists(self);
     /* keepalived on another host may still have a routed VIP. */
     const bool stays_drained = is_watched && progress_awaits_routed(self->facts);
     const char *start = keepalived_start_command(&self->conf);
@@ -83,7 +85,7 @@ bool rollback_run(struct migration *self)
     if (!keepalived_can_start(&self->conf, self->err) && is_last)
         return report_no_rollback(self);
     if (is_watched)
-        (void)RUN(self, "systemctl", "stop", WATCHER_UNIT);
+        watcher_stop(self);
     if (is_watched && !stays_drained)
         migration_request_for_other_vips(self, CONTROL_UNDRAIN);
     if (!(is_last ? hand_back(self) : stop_daemon(self)))
@@ -95,5 +97,5 @@ bool rollback_run(struct migration *self)
         self->out,
         "vipgossipd has stopped%s.\nWhen it has stopped on every host, run '%s' on each.\n",
         is_last ? ", and keepalived takes over on this host" : "", start);
-    return true;
+    return boot_order_remove(self->err);
 }

@@ -6,7 +6,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define UNIT_KEEPALIVED "keepalived.service"
+#define UNIT_DAEMON          "vipgossipd.service"
+#define UNIT_BOOT_ORDER      "vipgossip-boot-order.service" /* written by `vipgossip migrate` */
+#define UNIT_KEEPALIVED      "keepalived.service"
+#define UNIT_KEEPALIVED_SNAP "snap.keepalived.daemon.service"
 
 /* One word of a property: the name of a unit, or a path. */
 struct unit_word {

@@ -16,6 +16,7 @@
 #include "host/sender.h"
 #include "host/vrrp.h"
 #include "shared/file_mode.h"
+#include "shared/unit.h"
 #include "status/advice.h"
 #include "status/problems.h"
 
@@ -292,6 +293,10 @@ void doctor_sysctl_name(const char *interface, char name[static 16]);
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
 bool doctor_has_systemd(const struct doctor *doctor);
 bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit);
+/* Asks systemd about a unit. The caller must call unit_free(). */
+struct unit doctor_show_unit(const struct doctor *doctor, const char *name);
+/* Returns the name of keepalived's unit on this host, without ".service". */
+const char *doctor_keepalived_unit(const struct doctor *doctor);
 const char *doctor_plural(unsigned count);
 
 /* Probes the network and listens to it for about two seconds. */

@@ -194,7 +194,8 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
                 "stop the last %s",
                 doctor_advise_disable(doctor, daemon).text, daemon);
     } else if (mentions && doctor_has_systemd(doctor) &&
-               !doctor_starts_at_boot(doctor, "keepalived.service")) {
+               !doctor_starts_at_boot(doctor, UNIT_KEEPALIVED ".service") &&
+               !doctor_starts_at_boot(doctor, UNIT_KEEPALIVED_SNAP ".service")) {
         doctor_say(line, DOCTOR_OK, "keepalived is stopped and disabled; %s remains for a rollback",
                    path);
     } else if (mentions) {

@@ -27,8 +27,8 @@ static void advise_either_daemon(const struct doctor *doctor, struct doctor_line
     else
         doctor_remedy(line,
                       "To use vipgossip, %s. To complete a rollback, run 'systemctl enable --now "
-                      "keepalived' once " DAEMON " has stopped on every host",
-                      advice_migrate(doctor->status).text);
+                      "%s' once " DAEMON " has stopped on every host",
+                      advice_migrate(doctor->status).text, doctor_keepalived_unit(doctor));
 }
 
 void doctor_service(const struct doctor *doctor, struct doctor_line *line)

@@ -143,7 +143,9 @@ struct advice_text doctor_advise_disable(const struct doctor *doctor, const char
     if (doctor->status->container)
         (void)snprintf(ret.text, sizeof(ret.text), "stop and disable %s", program);
     else
-        (void)snprintf(ret.text, sizeof(ret.text), "run 'systemctl disable --now %s'", program);
+        (void)snprintf(ret.text, sizeof(ret.text), "run 'systemctl disable --now %s'",
+                       strcmp(program, "keepalived") == 0 ? doctor_keepalived_unit(doctor)
+                                                          : program);
     return ret;
 }
 

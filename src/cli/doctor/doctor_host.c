@@ -329,6 +329,27 @@ bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit)
     return doctor_exists(doctor, path);
 }
 
+static const char *find_systemctl(const struct doctor *doctor, char ret[static DOCTOR_PATH_MAX])
+{
+    (void)snprintf(ret, DOCTOR_PATH_MAX, "%s/usr/bin/systemctl", doctor->root);
+    return ret;
+}
+
+struct unit doctor_show_unit(const struct doctor *doctor, const char *name)
+{
+    char path[DOCTOR_PATH_MAX];
+
+    return unit_show_with(find_systemctl(doctor, path), name);
+}
+
+const char *doctor_keepalived_unit(const struct doctor *doctor)
+{
+    char path[DOCTOR_PATH_MAX];
+
+    return doctor_has_systemd(doctor) ? unit_choose_keepalived(find_systemctl(doctor, path))
+                                      : UNIT_KEEPALIVED;
+}
+
 const char *doctor_plural(unsigned count)
 {
     return count == 1 ? "" : "s";

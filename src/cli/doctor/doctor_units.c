@@ -6,8 +6,6 @@
 #include "doctor.h"
 
 #include "common/array.h"
-#include "common/number.h"
-#include "shared/output.h"
 #include "text/buffer.h"
 
 #include <stdio.h>
@@ -215,21 +213,13 @@ static const struct snapshot_vip *find_vip_elsewhere(const struct doctor *doctor
 }
 
 /* A unit with a job does not count: it stays active while its stop waits for other units. */
-static bool is_running(const struct doctor *doctor, const char *unit)
+static bool is_running(const struct doctor *doctor, const char *name)
 {
-    char systemctl[DOCTOR_PATH_MAX];
-    const char *const arguments[] = {systemctl, "show", "--property=ActiveState,Job", unit, NULL};
-    char text[256] = "";
+    const struct unit unit = doctor_show_unit(doctor, name);
+    const bool ret = unit_has(&unit, "ActiveState", "active") && !unit_has_job(&unit);
 
-    (void)snprintf(systemctl, sizeof(systemctl), "%s/usr/bin/systemctl", doctor->root);
-    const struct output output = output_open(arguments);
-
-    if (output.stream != NULL)
-        text[fread(text, 1, sizeof(text) - 1, output.stream)] = '\0';
-    const char *job = strstr(text, "Job=");
-
-    return output_close(output) && strstr(text, "ActiveState=active\n") != NULL &&
-           (job == NULL || number_leading(job + strlen("Job="), 10) == 0);
+    unit_free(unit);
+    return ret;
 }
 
 /* Reports the units that someone has started on this standby. The daemon does not watch those. */

@@ -14,19 +14,21 @@
 #define DEFAULT_FILE "/etc/keepalived/keepalived.conf"
 #define LOCAL_FILE   "/usr/local" DEFAULT_FILE /* a build from source reads this one first */
 
-static bool may_list_vip(const struct member *members, const struct conf *conf)
+static void add_members(struct survey *survey, const struct member *members,
+                        const struct conf *conf)
 {
-    for (const struct member *one = members; one != NULL; one = one->next)
-        if (!one->is_address || conf_has_vip_address(conf, &one->value.ip))
-            return true;
-    return false;
+    for (const struct member *one = members; one != NULL; one = one->next) {
+        survey->has_vip |= one->is_address && conf_has_vip_address(conf, &one->value.ip);
+        survey->may_hold_vip |= !one->is_address || survey->has_vip;
+    }
 }
 
 static void add_host(struct survey *survey, const struct host *host, const struct conf *conf)
 {
-    for (const struct instance *one = host->instances; one != NULL; one = one->next)
-        survey->may_hold_vip |=
-            may_list_vip(one->addresses, conf) || may_list_vip(one->excluded_addresses, conf);
+    for (const struct instance *one = host->instances; one != NULL; one = one->next) {
+        add_members(survey, one->addresses, conf);
+        add_members(survey, one->excluded_addresses, conf);
+    }
     for (const struct statement *one = host->root->child; one != NULL; one = one->next)
         survey->balances |= strcmp(one->words[0], "virtual_server") == 0;
 }

@@ -161,22 +161,11 @@ static bool write_unit(struct order *order, FILE *out, FILE *err)
     return ret;
 }
 
-/* Returns the unit of keepalived's snap if the host has one and uses no other. */
-static struct unit show_keepalived(void)
-{
-    const struct unit usual = unit_show(UNIT_KEEPALIVED);
-
-    if (unit_has(&usual, "LoadState", "loaded"))
-        return usual;
-    unit_free(usual);
-    return unit_show(UNIT_KEEPALIVED_SNAP);
-}
-
-bool boot_order_keep(FILE *out, FILE *err)
+bool boot_order_keep(const char *keepalived, FILE *out, FILE *err)
 {
     if (unit_file_exists(&file))
         return true;
-    struct order order = {.keepalived = show_keepalived(), .daemon = unit_show(UNIT_DAEMON)};
+    struct order order = {.keepalived = unit_show(keepalived), .daemon = unit_show(UNIT_DAEMON)};
     const bool ret =
         !unit_has(&order.keepalived, "LoadState", "loaded") || write_unit(&order, out, err);
 

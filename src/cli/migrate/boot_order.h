@@ -6,9 +6,9 @@
 #include <stdio.h>
 
 /* Writes the unit that orders the boot, and reports that in one line. Changes nothing if that unit
- * exists, or if keepalived waits for nothing that vipgossipd does not. Returns false after a
- * message. */
-bool boot_order_keep(FILE *out, FILE *err);
+ * exists, or if the unit `keepalived` waits for nothing that vipgossipd does not. Returns false
+ * after a message. */
+bool boot_order_keep(const char *keepalived, FILE *out, FILE *err);
 
 /* Deletes that unit, if it exists. Returns false after a message. */
 bool boot_order_remove(FILE *err);

@@ -3,17 +3,21 @@
 
 #include "ties.h"
 
+#include "common/clock.h"
 #include "import/balancing.h"
 #include "import/survey.h"
 #include "servers/running.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
-#include "status/advice.h"
 #include "text/textfile.h"
 
+#include <poll.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define EXIT_MS 10000 /* a container's processes end a little later than its unit */
+#define POLL_MS 100
 
 /* The keepalived processes of this network namespace. */
 struct processes {
@@ -21,6 +25,7 @@ struct processes {
     bool is_running;
     bool balances;
     long manager; /* the lowest pid whose configuration may have one of the VIPs, or 0 */
+    long certain; /* the lowest pid whose configuration does have one of them, or 0 */
 };
 
 static void add_process(void *arg, long pid, const char *name)
@@ -33,6 +38,8 @@ static void add_process(void *arg, long pid, const char *name)
     all->balances |= survey.balances;
     if (survey.may_hold_vip && (all->manager == 0 || pid < all->manager))
         all->manager = pid;
+    if (survey.has_vip && (all->certain == 0 || pid < all->certain))
+        all->certain = pid;
 }
 
 static struct processes find_processes(const struct conf *conf)
@@ -43,9 +50,14 @@ static struct processes find_processes(const struct conf *conf)
     return ret;
 }
 
+const char *keepalived_unit(void)
+{
+    return unit_choose_keepalived("systemctl");
+}
+
 static bool has_property(const char *key, const char *value)
 {
-    const struct unit unit = unit_show(UNIT_KEEPALIVED);
+    const struct unit unit = unit_show(keepalived_unit());
     const bool ret = unit_has(&unit, key, value);
 
     unit_free(unit);
@@ -86,6 +98,8 @@ static bool find_service(long pid, struct unit_word *ret)
     (void)textfile_read(path, 0, groups, sizeof(groups));
     char *end = strstr(groups, ".service\n");
 
+    if (end == NULL)
+        end = strstr(groups, ".service/"); /* Podman puts a container in a group below its unit */
     if (end == NULL || strstr(groups, "/user.slice/") != NULL)
         return false;
     end[strlen(".service")] = '\0';
@@ -96,48 +110,71 @@ static bool find_service(long pid, struct unit_word *ret)
 
 /* Returns true if the service exists for this process. cron, monit or rc.local may have started
  * keepalived too, and they must go on. */
-static bool is_main_process(const char *service, long pid)
+static bool is_main_process(const struct unit *service, long pid)
 {
-    const struct unit unit = unit_show(service);
     char number[32];
 
     (void)snprintf(number, sizeof(number), "%ld", pid);
-    const bool ret = unit_has(&unit, "MainPID", number) ||
-                     strstr(unit_get(&unit, "ExecStart"), "keepalived") != NULL;
+    return unit_has(service, "MainPID", number) ||
+           strstr(unit_get(service, "ExecStart"), "keepalived") != NULL;
+}
 
-    unit_free(unit);
-    return ret;
+/* `disable` has no effect on a generated unit, and `--now` has none on an init script. */
+static struct advice_text advise_disabling(const struct unit *service)
+{
+    const struct advice_text name = advice_quote_unit(unit_get(service, "Id"));
+    const char *source = unit_find_source(service);
+
+    if (source != NULL)
+        return advice_format("Remove the [Install] section from %s, and run 'systemctl "
+                             "daemon-reload && systemctl stop %s'",
+                             source, name.text);
+    if (unit_is_init_script(service))
+        return advice_format("Run 'systemctl disable %s && systemctl stop %s'", name.text,
+                             name.text);
+    return advice_format("Run 'systemctl disable --now %s'", name.text);
 }
 
 static struct advice_text advise_stopping(long pid)
 {
-    struct unit_word service;
+    struct unit_word name;
+    const struct unit service = find_service(pid, &name) ? unit_show(name.text) : (struct unit){0};
+    const struct advice_text ret =
+        unit_is_up(&service) && is_main_process(&service, pid)
+            ? advise_disabling(&service)
+            : advice_format("Remove what starts keepalived (rc.local, cron, monit or a container), "
+                            "and run 'kill %ld'",
+                            pid);
 
-    if (find_service(pid, &service) && is_main_process(service.text, pid))
-        return advice_format("Run 'systemctl disable --now %s'",
-                             advice_quote_unit(service.text).text);
-    return advice_format("Remove what starts it (rc.local, cron, monit or a container), and run "
-                         "'kill %ld'",
-                         pid);
+    unit_free(service);
+    return ret;
+}
+
+/* Returns true if `pid` is 0, and false after a message about that keepalived. */
+static bool accept_outsider(long pid, FILE *err)
+{
+    return pid == 0 ||
+           CLI_FAIL(false, err,
+                    "keepalived (pid %ld) runs outside %s.service, so this command cannot stop "
+                    "it.\n"
+                    "First check whether the unit, script or container that starts keepalived also "
+                    "starts your service. If so, move your service to a unit of its own, and "
+                    "enable that unit. Otherwise the next step can stop your service for good.\n"
+                    "%s. Do that on the backups first, and on the master once they are prepared, "
+                    "because its VIPs then move.",
+                    pid, keepalived_unit(), advise_stopping(pid).text);
 }
 
 /* systemctl reports success for a keepalived that it has not started, and leaves it running. */
 static bool is_in_its_unit(const struct unit *unit, const struct conf *conf, FILE *err)
 {
-    const long pid =
-        unit->properties == NULL || unit_is_up(unit) ? 0 : find_processes(conf).manager;
-
-    return pid == 0 || CLI_FAIL(false, err,
-                                "keepalived (pid %ld) runs outside " UNIT_KEEPALIVED
-                                ", so this command cannot stop it.\n"
-                                "%s. Do that on the backups first, and on the master once they are "
-                                "prepared, because its VIPs then move.",
-                                pid, advise_stopping(pid).text);
+    return unit->properties == NULL || unit_is_up(unit) ||
+           accept_outsider(find_processes(conf).manager, err);
 }
 
 bool keepalived_can_stop(const struct conf *conf, FILE *err)
 {
-    const struct unit unit = unit_show(UNIT_KEEPALIVED);
+    const struct unit unit = unit_show(keepalived_unit());
     const bool is_untied = ties_allow_stop(&unit, err);
     const bool ret = is_in_its_unit(&unit, conf, err) && is_untied;
 
@@ -145,9 +182,21 @@ bool keepalived_can_stop(const struct conf *conf, FILE *err)
     return ret;
 }
 
+/* A running unit may own a keepalived outside its control group, as with `docker run`, so only the
+ * stop shows whether it does. */
+bool keepalived_confirm_stop(const struct conf *conf, FILE *err)
+{
+    const int64_t end_ms = clock_now_ms() + EXIT_MS;
+    long pid;
+
+    while ((pid = find_processes(conf).certain) != 0 && clock_now_ms() < end_ms)
+        (void)poll(NULL, 0, POLL_MS);
+    return accept_outsider(pid, err);
+}
+
 void keepalived_warn(const struct conf *conf, FILE *err)
 {
-    const struct unit unit = unit_show(UNIT_KEEPALIVED);
+    const struct unit unit = unit_show(keepalived_unit());
     const struct processes all = find_processes(conf);
 
     ties_warn(&unit, err);
@@ -190,18 +239,17 @@ static bool is_plain_path(const char *path)
 
 static bool unit_can_start(const struct unit *unit, FILE *err)
 {
+    const char *name = unit_get(unit, "Id");
     struct unit_word path;
     struct stat status;
 
     if (unit_has(unit, "LoadState", "masked"))
-        return CLI_FAIL(false, err,
-                        UNIT_KEEPALIVED " is masked.\nRun 'systemctl unmask keepalived'.");
+        return CLI_FAIL(false, err, "%s is masked.\nRun 'systemctl unmask keepalived'.", name);
     if (unit_has(unit, "LoadState", "not-found"))
-        return CLI_FAIL(false, err, UNIT_KEEPALIVED " does not exist.\nInstall keepalived.");
+        return CLI_FAIL(false, err, "%s does not exist.\nInstall keepalived.", name);
     if (unit->properties != NULL && !unit_has(unit, "LoadState", "loaded"))
-        return CLI_FAIL(false, err,
-                        "systemd cannot load " UNIT_KEEPALIVED
-                        ".\nSee 'systemctl status keepalived'.");
+        return CLI_FAIL(false, err, "systemd cannot load %s.\nSee 'systemctl status keepalived'.",
+                        name);
     if (find_program(unit, &path) && is_plain_path(path.text) && access(path.text, X_OK) < 0)
         return CLI_FAIL(false, err, "%s does not exist.\nInstall keepalived.", path.text);
     if (find_needed_file(unit, &path) && is_plain_path(path.text) &&
@@ -212,7 +260,7 @@ static bool unit_can_start(const struct unit *unit, FILE *err)
 
 bool keepalived_can_start(const struct conf *conf, FILE *err)
 {
-    const struct unit unit = unit_show(UNIT_KEEPALIVED);
+    const struct unit unit = unit_show(keepalived_unit());
     const struct processes all = find_processes(conf);
     bool ret = unit_can_start(&unit, err);
 
@@ -228,7 +276,7 @@ bool keepalived_can_start(const struct conf *conf, FILE *err)
  * init script, however, stays active after keepalived has exited. */
 bool keepalived_has_failed(const struct conf *conf)
 {
-    const struct unit unit = unit_show(UNIT_KEEPALIVED);
+    const struct unit unit = unit_show(keepalived_unit());
     const struct processes all = find_processes(conf);
     const bool may_be_starting =
         !all.is_running && !unit_is_init_script(&unit) &&
@@ -240,12 +288,14 @@ bool keepalived_has_failed(const struct conf *conf)
 
 /* `enable --now` neither starts an init script, nor makes a running load balancer read its restored
  * configuration. */
-const char *keepalived_start_command(const struct conf *conf)
+struct advice_text keepalived_start_command(const struct conf *conf)
 {
-    const struct unit unit = unit_show(UNIT_KEEPALIVED);
+    const char *name = keepalived_unit();
+    const struct unit unit = unit_show(name);
     const bool is_plain = !unit_is_init_script(&unit) && !keepalived_balances(conf);
 
     unit_free(unit);
-    return is_plain ? "systemctl enable --now keepalived"
-                    : "systemctl enable keepalived && systemctl reload-or-restart keepalived";
+    return is_plain
+               ? advice_format("systemctl enable --now %s", name)
+               : advice_format("systemctl enable %s && systemctl reload-or-restart %s", name, name);
 }

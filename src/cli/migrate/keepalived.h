@@ -3,9 +3,13 @@
 #pragma once
 
 #include "conf/conf.h"
+#include "status/advice.h"
 
 #include <stdbool.h>
 #include <stdio.h>
+
+/* Returns the name of keepalived's unit on this host. */
+const char *keepalived_unit(void);
 
 /* Returns true unless systemd reports that keepalived has neither a unit nor an init script. */
 bool keepalived_has_unit(void);
@@ -23,6 +27,10 @@ bool keepalived_only_balances(const struct conf *conf);
  * certainly do harm, or would leave keepalived running. */
 bool keepalived_can_stop(const struct conf *conf, FILE *err);
 
+/* Returns false, after printing the cause and its fix, if a keepalived that has one of the VIPs in
+ * its configuration outlives the stop of keepalived's unit. */
+bool keepalived_confirm_stop(const struct conf *conf, FILE *err);
+
 /* Warns of what ends with keepalived although import cannot convert it. */
 void keepalived_warn(const struct conf *conf, FILE *err);
 
@@ -34,4 +42,4 @@ bool keepalived_can_start(const struct conf *conf, FILE *err);
 bool keepalived_has_failed(const struct conf *conf);
 
 /* Returns the shell command that makes keepalived serve, now and after a boot. */
-const char *keepalived_start_command(const struct conf *conf);
+struct advice_text keepalived_start_command(const struct conf *conf);

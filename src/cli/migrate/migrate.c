@@ -130,7 +130,7 @@ static bool find_local_addresses(struct migration *self)
     struct host host;
 
     self->absent = self->copies = 0;
-    if (!RUN(self, "systemctl", "--quiet", "is-active", "keepalived"))
+    if (!RUN(self, "systemctl", "--quiet", "is-active", self->keepalived))
         return true;
     const int result = host_read(&host);
     if (result < 0)
@@ -211,6 +211,11 @@ static bool report_balancer(const struct migration *self)
     return true;
 }
 
+static bool stop_keepalived(const struct migration *self)
+{
+    return migration_stop_keepalived(self) && keepalived_confirm_stop(&self->conf, self->err);
+}
+
 static bool prepare(struct migration *self)
 {
     if (keeps_balancer(self))
@@ -221,7 +226,7 @@ static bool prepare(struct migration *self)
     self->reports_migration = true;
     if (!install_key(self) || !drain_routed_vips(self) ||
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") ||
-        !boot_order_keep(self->out, self->err))
+        !boot_order_keep(self->keepalived, self->out, self->err))
         return false;
     if (!wait_until(self, progress_is_ready, READY_MS))
         return CLI_FAIL(false, self->err,
@@ -229,7 +234,7 @@ static bool prepare(struct migration *self)
                         "See 'vipgossip doctor'.");
     (void)wait_until(self, is_served, TAKEOVER_MS); /* lets the first probe find another holder */
     if (!find_local_addresses(self) || !migration_disable_keepalived(self) ||
-        (!is_master(self) && !migration_stop_keepalived(self)))
+        (!is_master(self) && !stop_keepalived(self)))
         return false;
     migration_request_for_other_vips(self, CONTROL_DRAIN);
     if (!watcher_start(self)) {
@@ -295,7 +300,7 @@ static bool watch(struct migration *self)
 /* Stops keepalived, and waits until the cluster holds every VIP. */
 static bool take_over(struct migration *self)
 {
-    if (!migration_disable_keepalived(self) || !migration_stop_keepalived(self))
+    if (!migration_disable_keepalived(self) || !stop_keepalived(self))
         return false;
     (void)wait_until(self, is_complete, TAKEOVER_MS);
     /* The watcher does this too, but it may have been stopped. */
@@ -315,7 +320,7 @@ static bool finish(struct migration *self)
         return CLI_FAIL(false, self->err,
                         "vipgossipd is not ready.\nRun 'vipgossip migrate prepare' first.");
     if (!progress_allows_finish(self->facts, self->err) || !find_local_addresses(self) ||
-        !boot_order_keep(self->out, self->err))
+        !boot_order_keep(self->keepalived, self->out, self->err))
         return false;
     /* A host on which keepalived has a routed VIP on the uplink skips this wait. Such hosts cannot
      * see each other's VIPs, and would wait for each other. */
@@ -380,6 +385,7 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
     self->out = invocation->streams.out;
     self->err = invocation->streams.err;
     self->socket = invocation->socket_is_given ? invocation->socket : self->conf.control_socket;
+    self->keepalived = keepalived_unit();
     self->has_unit = keepalived_has_unit();
     self->facts = snapshot_parse(NULL);
     if (conf_read_file(CONF_FILE_DEFAULT, NULL, &self->conf, &error) == 0)

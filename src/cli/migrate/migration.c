@@ -64,12 +64,12 @@ void migration_request_for_other_vips(const struct migration *self, const char *
 
 bool migration_disable_keepalived(const struct migration *self)
 {
-    return !self->has_unit || RUN(self, "systemctl", "--quiet", "disable", "keepalived");
+    return !self->has_unit || RUN(self, "systemctl", "--quiet", "disable", self->keepalived);
 }
 
 bool migration_stop_keepalived(const struct migration *self)
 {
-    if (self->has_unit && !RUN(self, "systemctl", "stop", "keepalived"))
+    if (self->has_unit && !RUN(self, "systemctl", "stop", self->keepalived))
         return false;
     for (unsigned i = 0; i < self->conf.vip_count; i++)
         if ((self->copies >> i & 1) != 0)

@@ -21,6 +21,7 @@ struct migration {
     FILE *err;
     struct snapshot *facts; /* the latest status; empty if the daemon did not reply */
     struct conf conf;
+    const char *keepalived; /* the name of its unit */
     bool has_unit;          /* keepalived has a unit or an init script */
     bool reports_migration; /* each query also reports to the daemon that keepalived may serve */
     uint32_t absent;        /* bit per routed VIP that this host lacks while keepalived runs */

@@ -30,7 +30,7 @@ static bool start_keepalived(const struct migration *self, int wait_ms)
 {
     const char *verb = keepalived_balances(&self->conf) ? "reload-or-restart" : "start";
 
-    if (!RUN(self, "systemctl", verb, "keepalived"))
+    if (!RUN(self, "systemctl", verb, self->keepalived))
         return false;
     (void)poll(NULL, 0, wait_ms);
     return !keepalived_has_failed(&self->conf);
@@ -55,15 +55,15 @@ static bool hand_back(const struct migration *self)
     const bool overlaps = can_overlap(&self->conf);
 
     /* With an init script, `enable --now` would start nothing. */
-    if (!RUN(self, "systemctl", "--quiet", "enable", "keepalived"))
+    if (!RUN(self, "systemctl", "--quiet", "enable", self->keepalived))
         return report_no_rollback(self);
     if (!overlaps && !stop_daemon(self))
         return false;
     if (start_keepalived(self,
                          overlaps ? VRRP_ADVERTS * migration_advert_ms(self) + MS_PER_S : START_MS))
         return !overlaps || stop_daemon(self);
-    cli_error(self->err, "keepalived has failed, or has none of the VIPs.\n"
-                         "See 'journalctl -u keepalived'.");
+    cli_error(self->err, "keepalived has failed, or has none of the VIPs.\nSee 'journalctl -u %s'.",
+              self->keepalived);
     (void)migration_disable_keepalived(self);
     (void)migration_stop_keepalived(self);
     return RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") &&
@@ -77,7 +77,7 @@ bool rollback_run(struct migration *self)
     const bool is_watched = watcher_exists(self);
     /* keepalived on another host may still have a routed VIP. */
     const bool stays_drained = is_watched && progress_awaits_routed(self->facts);
-    const char *start = keepalived_start_command(&self->conf);
+    const struct advice_text start = keepalived_start_command(&self->conf);
     char path[PATH_MAX];
 
     /* Only the last host refuses. The others print the message and go on, because a node that was
@@ -96,6 +96,6 @@ bool rollback_run(struct migration *self)
     (void)fprintf(
         self->out,
         "vipgossipd has stopped%s.\nWhen it has stopped on every host, run '%s' on each.\n",
-        is_last ? ", and keepalived takes over on this host" : "", start);
+        is_last ? ", and keepalived takes over on this host" : "", start.text);
     return boot_order_remove(self->err);
 }

@@ -12,6 +12,8 @@
 /* A longer chain of stopped units is not followed. This also ends a cycle. */
 #define CHAIN_MAX 4
 
+#define GENERATED "/run/systemd/generator" /* also with .early and .late */
+
 struct dependency {
     const char *key;       /* the setting in the unit that depends on another */
     const char *inverse;   /* the property of that other unit */
@@ -54,6 +56,12 @@ static bool is_of_type(const struct unit *unit, const char *suffix)
     return dot != NULL && strcmp(dot, suffix) == 0;
 }
 
+static bool is_keepalived(const struct unit *unit)
+{
+    return unit_has(unit, "Names", UNIT_KEEPALIVED ".service") ||
+           unit_has(unit, "Names", UNIT_KEEPALIVED_SNAP ".service");
+}
+
 static bool is_local(const char *path)
 {
     return strncmp(path, "/etc/", strlen("/etc/")) == 0 ||
@@ -93,16 +101,21 @@ static bool ends_with_disable(const struct tie *tie)
 {
     struct unit_word path;
 
-    return unit_has(tie->needed, "Names", UNIT_KEEPALIVED) && find_link(tie, &path) &&
-           !is_in_a_file(tie);
+    return is_keepalived(tie->needed) && find_link(tie, &path) && !is_in_a_file(tie);
 }
 
-/* A drop-in cannot remove a dependency, and an upgrade would overwrite a package's file. */
+/* A drop-in cannot remove a dependency, an upgrade would overwrite a package's file, and a reload
+ * would overwrite a generated one. */
 static struct advice_text advise_edit(const struct unit *unit, const char *key,
                                       const struct unit *listed, const char *path)
 {
     const struct advice_text name = advice_quote_unit(name_of(unit));
+    const char *source = unit_find_source(unit);
 
+    if (strncmp(path, GENERATED, strlen(GENERATED)) == 0)
+        return advice_format("remove %s from %s= in %s", name_of(listed), key,
+                             source != NULL ? source
+                                            : advice_format("the source of %s", path).text);
     if (is_local(path))
         return advice_format("remove %s from %s= in %s", name_of(listed), key, path);
     if (strcmp(path, unit_get(unit, "FragmentPath")) == 0)
@@ -145,12 +158,11 @@ static bool find_victim(const struct unit *unit, unsigned depth, struct unit_wor
     (void)snprintf(ret->text, sizeof(ret->text), "%s", name_of(unit));
     EACH_DEPENDENCY (dependency) {
         EACH_UNIT_WORD (name, unit_get(unit, dependency->inverse)) {
-            if (is_found || depth == CHAIN_MAX || !dependency->passes_stop ||
-                strcmp(name.text, UNIT_KEEPALIVED) == 0)
+            if (is_found || depth == CHAIN_MAX || !dependency->passes_stop)
                 continue;
             const struct unit next = unit_show(name.text);
 
-            is_found = find_victim(&next, depth + 1, ret);
+            is_found = !is_keepalived(&next) && find_victim(&next, depth + 1, ret);
             unit_free(next);
         }
     }
@@ -164,18 +176,19 @@ static bool is_needed_by_others(const struct unit *unit)
 
     EACH_DEPENDENCY (dependency) {
         EACH_UNIT_WORD (name, unit_get(unit, dependency->inverse)) {
-            if (ret || !dependency->needs || strcmp(name.text, UNIT_KEEPALIVED) == 0)
+            if (ret || !dependency->needs)
                 continue;
             const struct unit other = unit_show(name.text);
 
-            ret = unit_is_up(&other);
+            ret = !is_keepalived(&other) && unit_is_up(&other);
             unit_free(other);
         }
     }
     return ret;
 }
 
-/* Returns true after a message. `tie` is that of another unit on keepalived. */
+/* Reports a unit that depends on keepalived, if a service would therefore stop with keepalived.
+ * Returns true after a message. */
 static bool refuse_dependent(const struct tie *tie, FILE *err)
 {
     struct unit_word victim = {""};
@@ -187,7 +200,8 @@ static bool refuse_dependent(const struct tie *tie, FILE *err)
     return true;
 }
 
-/* Returns true after a message. `tie` is that of keepalived on another unit. */
+/* Reports a unit that only keepalived needs, if systemd would therefore stop a service with
+ * keepalived. Returns true after a message. */
 static bool refuse_needed(const struct tie *tie, FILE *err)
 {
     const struct unit *needed = tie->needed;
@@ -204,7 +218,7 @@ static bool refuse_needed(const struct tie *tie, FILE *err)
     return true;
 }
 
-/* Returns true after a message. `tie` is that of another unit on keepalived. */
+/* Warns of a unit that will still start or need keepalived. Returns true after a message. */
 static bool warn_of_dependent(const struct tie *tie, FILE *err)
 {
     /* The targets of a boot want keepalived only while it is enabled. */
@@ -228,7 +242,8 @@ static bool is_stock(const struct unit *unit)
            !unit_has(unit, "LoadState", "loaded");
 }
 
-/* Returns true after a message. `tie` is that of keepalived on another unit. */
+/* Warns of a unit that keepalived depends on, but vipgossipd does not. Returns true after a
+ * message. */
 static bool warn_of_needed(const struct tie *tie, FILE *err)
 {
     const struct dependency *dependency = tie->dependency;
@@ -279,9 +294,17 @@ bool ties_allow_stop(const struct unit *keepalived, FILE *err)
 void ties_warn(const struct unit *keepalived, FILE *err)
 {
     static const char *const commands[] = {"ExecStartPre", "ExecStartPost", "ExecStopPost"};
+    const char *source = unit_find_source(keepalived);
     struct unit_word name;
 
     (void)judge_ties(keepalived, warn_of_dependent, warn_of_needed, err);
+    if (source != NULL && unit_get(keepalived, "WantedBy")[0] != '\0')
+        cli_error(err,
+                  "warning: keepalived's unit is generated, so it cannot be disabled, and starts "
+                  "at boot even after the migration.\n"
+                  "On every host, remove the [Install] section from %s, and run 'systemctl "
+                  "daemon-reload'.",
+                  source);
     EACH_UNIT_WORD (name, unit_get(keepalived, "TriggeredBy"))
         cli_error(err,
                   "warning: %s starts keepalived, even after the migration.\n"
@@ -291,6 +314,6 @@ void ties_warn(const struct unit *keepalived, FILE *err)
         if (unit_get(keepalived, commands[i])[0] != '\0')
             cli_error(err,
                       "warning: keepalived's unit has %s=, and vipgossipd's does not run that "
-                      "command.\nSee 'systemctl cat keepalived'.",
-                      commands[i]);
+                      "command.\nSee 'systemctl cat %s'.",
+                      commands[i], name_of(keepalived));
 }

@@ -28,11 +28,12 @@ static void read_start(const char *root, const char *pid, const char *name,
     (void)textfile_read(path, 0, ret, TEXT_BYTES);
 }
 
-static bool read_namespace(const char *root, const char *pid, char ret[static TEXT_BYTES])
+static bool read_link(const char *root, const char *pid, const char *name,
+                      char ret[static TEXT_BYTES])
 {
     char path[PATH_MAX];
 
-    (void)snprintf(path, sizeof(path), "%s/proc/%s/ns/net", root, pid);
+    (void)snprintf(path, sizeof(path), "%s/proc/%s/%s", root, pid, name);
     const ssize_t length = readlink(path, ret, TEXT_BYTES - 1);
     ret[length > 0 ? length : 0] = '\0';
     return length > 0;
@@ -56,9 +57,9 @@ static bool shares_network(const char *root, const char *pid)
     char ours[TEXT_BYTES];
     char theirs[TEXT_BYTES];
 
-    if (!read_namespace(root, "self", ours))
+    if (!read_link(root, "self", "ns/net", ours))
         return true;
-    if (!read_namespace(root, pid, theirs))
+    if (!read_link(root, pid, "ns/net", theirs))
         return errno != ENOENT && find_network_inode(root, pid) == find_network_inode(root, "self");
     return strcmp(ours, theirs) == 0;
 }
@@ -79,16 +80,42 @@ struct search {
     void *arg;
 };
 
+/* Allows a number after the name: the program in keepalived's snap is named like keepalived-519. */
+static bool is_named(const char *name, const char *wanted)
+{
+    if (strncmp(name, wanted, strlen(wanted)) != 0)
+        return false;
+    const char *rest = name + strlen(wanted);
+    const size_t digits = rest[0] == '-' ? strspn(rest + 1, "0123456789") : 0;
+
+    return rest[digits > 0 ? 1 + digits : 0] == '\0';
+}
+
+/* Returns the file name of the process's program, or "" if this user may not see it. */
+static const char *read_program(const char *root, const char *pid, char path[static TEXT_BYTES])
+{
+    (void)read_link(root, pid, "exe", path);
+    char *name = strrchr(path, '/');
+
+    if (name == NULL)
+        return "";
+    name[strcspn(name, " ")] = '\0'; /* " (deleted)" follows after an upgrade */
+    return name + 1;
+}
+
+/* A process can rename itself, as keepalived does with process_name. Its program counts too. */
 static bool visit_if_named(void *arg, const char *pid)
 {
     const struct search *search = arg;
     char name[TEXT_BYTES];
+    char path[TEXT_BYTES];
+    const char *program = read_program(search->root, pid, path);
 
     read_start(search->root, pid, "comm", name);
     name[strcspn(name, "\n")] = '\0';
     for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
-        if (strcmp(name, *wanted) == 0 && !is_dead(search->root, pid) &&
-            shares_network(search->root, pid))
+        if ((is_named(name, *wanted) || is_named(program, *wanted)) &&
+            !is_dead(search->root, pid) && shares_network(search->root, pid))
             search->visit(search->arg, (long)number_leading(pid, 10), *wanted);
     return true;
 }

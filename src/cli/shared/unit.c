@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "shared/unit.h"
 
+#include "common/number.h"
 #include "shared/output.h"
 
 #include <stdio.h>
@@ -70,6 +71,46 @@ bool unit_is_up(const struct unit *unit)
 bool unit_is_init_script(const struct unit *unit)
 {
     return strstr(unit_get(unit, "SourcePath"), "/init.d/") != NULL;
+}
+
+const char *unit_find_source(const struct unit *unit)
+{
+    const char *path = unit_get(unit, "SourcePath");
+
+    return path[0] != '\0' && !unit_is_init_script(unit) ? path : NULL;
+}
+
+bool unit_has_job(const struct unit *unit)
+{
+    return number_leading(unit_get(unit, "Job"), 10) != 0;
+}
+
+enum use {
+    USE_IMPOSSIBLE,
+    USE_POSSIBLE,
+    USE_CURRENT
+};
+
+static enum use find_use(const char *systemctl, const char *name)
+{
+    const struct unit unit = unit_show_with(systemctl, name);
+    enum use ret = USE_IMPOSSIBLE;
+
+    if (unit_is_up(&unit) || unit_has(&unit, "UnitFileState", "enabled"))
+        ret = USE_CURRENT;
+    else if (unit_has(&unit, "LoadState", "loaded"))
+        ret = USE_POSSIBLE;
+    unit_free(unit);
+    return ret;
+}
+
+const char *unit_choose_keepalived(const char *systemctl)
+{
+    const enum use snap = find_use(systemctl, UNIT_KEEPALIVED_SNAP);
+
+    return snap != USE_IMPOSSIBLE && snap > find_use(systemctl, UNIT_KEEPALIVED)
+               ? UNIT_KEEPALIVED_SNAP
+               : UNIT_KEEPALIVED;
 }
 
 /* systemctl quotes a word that has a backslash or a blank, as a shell would. */

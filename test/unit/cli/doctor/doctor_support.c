@@ -102,6 +102,21 @@ void lay(const struct patient *patient, const char *path, const char *text)
     assert_int_equal(fclose(file), 0);
 }
 
+void lay_unit(const struct patient *patient, const char *name, const char *properties)
+{
+    char text[256];
+
+    (void)snprintf(text, sizeof(text), "/run/systemd/system/%s", name);
+    lay(patient, text, properties);
+    (void)snprintf(text, sizeof(text),
+                   "#!/bin/sh\ncat \"%s/run/systemd/system/$3\" 2>/dev/null ||\n"
+                   "printf 'LoadState=not-found\\nActiveState=inactive\\n'\n",
+                   patient->root);
+    lay(patient, "/usr/bin/systemctl", text);
+    (void)snprintf(text, sizeof(text), "%s/usr/bin/systemctl", patient->root);
+    assert_int_equal(chmod(text, 0755), 0);
+}
+
 void answer(struct patient *patient, const char *json)
 {
     json_t *facts = json_loads(json, 0, NULL);

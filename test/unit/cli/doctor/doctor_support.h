@@ -27,6 +27,9 @@ int patient_tear_down(void **state);
 /* A file below the root, with the directories above it. */
 void lay(const struct patient *patient, const char *path, const char *text);
 
+/* A running systemd, whose `systemctl show` prints these properties for the unit. */
+void lay_unit(const struct patient *patient, const char *name, const char *properties);
+
 /* The facts of a daemon. */
 void answer(struct patient *patient, const char *json);
 

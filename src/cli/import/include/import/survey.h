@@ -7,7 +7,8 @@
 #include <stdbool.h>
 
 struct survey {
-    bool may_hold_vip; /* an instance has a VIP of ours, or a part of the files is unreadable */
+    bool has_vip;      /* an instance has a VIP of ours */
+    bool may_hold_vip; /* the same, or a part of the files is unreadable */
     bool balances;     /* there is a virtual_server */
 };
 

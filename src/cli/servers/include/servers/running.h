@@ -7,7 +7,8 @@
 
 #include "conf/conf.h"
 
-/* Calls `visit` for each live process that has one of the `names`, a list that ends with NULL. */
+/* Calls `visit` for each live process that has one of the `names`, or whose program has. The list
+ * ends with NULL. */
 typedef void running_visit_process(void *arg, long pid, const char *name);
 void running_each_process(const char *root, const char *const *names, running_visit_process *visit,
                           void *arg);

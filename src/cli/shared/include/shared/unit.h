@@ -6,10 +6,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define UNIT_DAEMON          "vipgossipd.service"
-#define UNIT_BOOT_ORDER      "vipgossip-boot-order.service" /* written by `vipgossip migrate` */
-#define UNIT_KEEPALIVED      "keepalived.service"
-#define UNIT_KEEPALIVED_SNAP "snap.keepalived.daemon.service"
+#define UNIT_DAEMON     "vipgossipd.service"
+#define UNIT_BOOT_ORDER "vipgossip-boot-order.service" /* written by `vipgossip migrate` */
+
+/* The units of keepalived's package and of its snap, as an operator types them. */
+#define UNIT_KEEPALIVED      "keepalived"
+#define UNIT_KEEPALIVED_SNAP "snap.keepalived.daemon"
 
 /* One word of a property: the name of a unit, or a path. */
 struct unit_word {
@@ -35,6 +37,14 @@ bool unit_has(const struct unit *unit, const char *key, const char *value);
 bool unit_is_up(const struct unit *unit);
 /* Returns true if systemd has generated the unit from an init script. */
 bool unit_is_init_script(const struct unit *unit);
+/* Returns the file from which a generator such as Podman's Quadlet writes the unit, or NULL. An
+ * init script does not count, because systemctl can enable and disable it. */
+const char *unit_find_source(const struct unit *unit);
+/* Returns true if systemd has yet to start or to stop the unit, or is doing so. */
+bool unit_has_job(const struct unit *unit);
+
+/* Returns UNIT_KEEPALIVED, or UNIT_KEEPALIVED_SNAP if that is the one which this host uses. */
+const char *unit_choose_keepalived(const char *systemctl);
 
 /* Copies the next word of a list and advances `*at`. Returns false at the end of the list. */
 bool unit_next_word(const char **at, struct unit_word *ret);

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: MIT
+/* Doctor recognises keepalived under its other names. */
+#include "doctor_support.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#define STOPPED "LoadState=loaded\nActiveState=inactive\nUnitFileState=disabled\n"
+#define ENABLED "LoadState=loaded\nActiveState=inactive\nUnitFileState=enabled\n"
+#define RUNNING "LoadState=loaded\nActiveState=active\nUnitFileState=disabled\n"
+
+static void test_the_program_of_the_snap_counts_and_an_exporter_does_not(void **state)
+{
+    static const char *const others[] = {"keepalived-expo\n", "keepalived-\n", "keepalived5\n",
+                                         "keepalived-5x\n", "keepalive\n"};
+    const struct patient *patient = *state;
+
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
+        lay(patient, "/proc/812/comm", others[i]);
+        assert_int_equal(doctor_find_process(&patient->doctor, "keepalived"), 0);
+    }
+    lay(patient, "/proc/812/comm", "keepalived-519\n");
+    expect(patient, doctor_other_daemons, DOCTOR_OK, "keepalived is running (pid 812)", "");
+}
+
+static void test_a_renamed_process_is_found_by_its_program(void **state)
+{
+    const struct patient *patient = *state;
+    char path[sizeof(patient->root) + 32];
+
+    lay(patient, "/proc/812/comm", "vrrp-main\n");
+    (void)snprintf(path, sizeof(path), "%s/proc/812/exe", patient->root);
+    assert_int_equal(symlink("/usr/sbin/keepalived (deleted)", path), 0);
+    assert_int_equal(doctor_find_process(&patient->doctor, "keepalived"), 812);
+}
+
+static void test_the_unit_that_is_in_use_is_chosen(void **state)
+{
+    static const struct {
+        const char *package, *snap, *chosen;
+    } cases[] = {
+        {STOPPED, STOPPED, UNIT_KEEPALIVED},      {STOPPED, RUNNING, UNIT_KEEPALIVED_SNAP},
+        {STOPPED, ENABLED, UNIT_KEEPALIVED_SNAP}, {ENABLED, RUNNING, UNIT_KEEPALIVED},
+        {RUNNING, STOPPED, UNIT_KEEPALIVED},
+    };
+    const struct patient *patient = *state;
+
+    lay_unit(patient, UNIT_KEEPALIVED_SNAP, STOPPED);
+    assert_string_equal(doctor_keepalived_unit(&patient->doctor), UNIT_KEEPALIVED_SNAP);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        lay_unit(patient, UNIT_KEEPALIVED, cases[i].package);
+        lay_unit(patient, UNIT_KEEPALIVED_SNAP, cases[i].snap);
+        assert_string_equal(doctor_keepalived_unit(&patient->doctor), cases[i].chosen);
+    }
+}
+
+static void test_a_snap_that_starts_at_boot_is_not_called_disabled(void **state)
+{
+    const struct patient *patient = *state;
+
+    lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.100\n}\n");
+    lay_unit(patient, UNIT_KEEPALIVED_SNAP, ENABLED);
+    lay(patient, "/etc/systemd/system/multi-user.target.wants/" UNIT_KEEPALIVED_SNAP ".service",
+        "");
+    expect(patient, doctor_other_daemons, DOCTOR_WARN, "is not running",
+           "'systemctl disable --now snap.keepalived.daemon'");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CHECKED(test_the_program_of_the_snap_counts_and_an_exporter_does_not),
+        CHECKED(test_a_renamed_process_is_found_by_its_program),
+        CHECKED(test_the_unit_that_is_in_use_is_chosen),
+        CHECKED(test_a_snap_that_starts_at_boot_is_not_called_disabled),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

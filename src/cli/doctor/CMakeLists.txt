@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_library(doctor
-  SOURCES doctor.c doctor_arp.c doctor_config.c doctor_conflict.c
+  SOURCES doctor.c doctor_arp.c doctor_boot.c doctor_config.c doctor_conflict.c
           doctor_connections.c doctor_daemon.c doctor_finding.c doctor_firewall.c doctor_host.c
           doctor_keepalived.c doctor_kernel.c doctor_link.c doctor_peer.c doctor_platform.c
           doctor_process.c doctor_scan.c doctor_servers.c doctor_sysctl.c doctor_targets.c

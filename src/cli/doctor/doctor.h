@@ -244,6 +244,11 @@ bool doctor_has_keepalived_setup(const struct doctor *doctor);
 /* Returns true if keepalived's configuration has a virtual_server, and no instance with a VIP. */
 bool doctor_keepalived_only_balances(const struct doctor *doctor);
 
+/* --- the boot, doctor_boot.c --- */
+
+/* Reports the units that vipgossipd's start waits for. Returns false if it waits for none. */
+bool doctor_say_boot_wait(const struct doctor *doctor, struct doctor_line *line);
+
 /* --- detecting proxy ARP, doctor_conflict.c --- */
 
 /* If a foreign host uses a VIP, chooses unused addresses in its network to probe, and returns the

@@ -160,7 +160,8 @@ void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
     const enum status status = doctor->problems.status;
 
     if (!doctor->status->is_known) {
-        say_no_daemon(doctor, line);
+        if (!doctor_say_boot_wait(doctor, line))
+            say_no_daemon(doctor, line);
     } else if (status == STATUS_OK) {
         doctor_say(line, DOCTOR_OK, DAEMON " %s has been running for %s, status OK",
                    snapshot_text_or(doctor->status->version, "?"),

@@ -87,6 +87,10 @@
     - /etc/vipgossip
     - /etc/sysctl.d/50-vipgossip.conf
     - /etc/modules-load.d/vipgossip.conf
+    - /etc/systemd/system/multi-user.target.wants/vipgossip-boot-order.service
+    - /etc/systemd/system/vipgossip-boot-order.service
+    - /etc/systemd/system/vipgossip-migrate.service
+    - /etc/systemd/system/vipgossipd.service.wants/vipgossip-migrate.service
     - "{{ __vipgossip_polkit }}"
     - /run/vipgossip
     - /usr/local/src/vipgossip

@@ -18,7 +18,7 @@ def run(*arguments, data=b"", cwd=None):
 
 
 def refusal(configuration):
-    """What the daemon says against a configuration; None: it takes it."""
+    """Returns the daemon's error message for a configuration, or None if it is valid."""
     with tempfile.NamedTemporaryFile(suffix=".conf") as file:
         file.write(configuration)
         file.flush()

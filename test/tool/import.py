@@ -258,10 +258,12 @@ class Pair(unittest.TestCase):
         self.assertIn("preempt_delay differs",
                       self.check(1, "pidof a", "weight -5", "preempt_delay @N"))
 
-    def test_one_wait_for_backup_scripts_suits_both_nodes(self):
-        said = self.check(0, "pidof a", "weight -5", "notify_backup /bin/true")
-        self.assertEqual(delays_of(said), ["4s"])
-        self.assertEqual(delays_of(self.convert(0, "nopreempt\nnotify_backup /bin/true")), [])
+    def test_the_wait_of_the_preferred_node_counts(self):
+        self.assertEqual(delays_of(self.check(0, "pidof a", "weight -5")), ["4s"])
+        self.assertEqual(delays_of(self.convert(0, "nopreempt")), [])
+        for code, inside, wanted in ((0, "down_timer_adverts @N0", "21s"),
+                                     (1, "preempt_delay @N0", "24s")):
+            self.assertEqual(delays_of(self.check(code, "pidof a", "weight -5", inside)), [wanted])
 
     def test_the_shortest_interval_counts_even_if_it_is_the_default(self):
         self.assertNotIn("interval", self.convert(0, "advert_int @N"))
@@ -269,7 +271,7 @@ class Pair(unittest.TestCase):
 
     def test_the_tolerated_pause_is_that_of_keepalived_up_to_the_limit(self):
         for advert, tolerance in (("1", "2800ms"), ("0.01", "20ms"), ("2", "4s"), ("30", "10s")):
-            said = self.convert(0, f"advert_int {advert}")
+            said = self.convert(0, f"version 3\nadvert_int {advert}")
             self.assertIn(f"pause_tolerance = {tolerance}", said)
             self.assertEqual("tolerated more" in said, advert == "30")
 

@@ -5,7 +5,7 @@ need time, and how it keeps keepalived's wait."""
 import re
 import unittest
 
-from import_support import Conversions, delays_of, instance, refusal, run
+from import_support import Conversions, instance, refusal, run
 
 
 def balancer(*servers, more=""):
@@ -119,46 +119,6 @@ class Advice(Conversions):
         self.assertEqual(checks((53, stops), more="protocol UDP"), [])
         result = run("-", data=instance("10.1.0.9").encode()).stdout
         self.assertIsNone(refusal(result + lines(80)[0].encode()))
-
-    def test_a_script_that_gets_backup_keeps_the_wait_of_keepalived(self):
-        """keepalived 2.2.7 waits for 3 to 4 adverts, at priority 255 too if it had a fault."""
-        backup = "notify_backup /bin/true\n"
-        for inside, wanted in (
-                (backup, ["4s"]), ("notify /bin/true", ["4s"]), ("notify_master /bin/true", []),
-                ("notify_fault /bin/true\npreempt_delay 5", ["5s"]),
-                (backup + "advert_int 2", ["8s"]), (backup + "advert_int 0.1", ["400ms"]),
-                (backup + "preempt_delay 5", ["9s"]), (backup + "preempt_delay 9999", ["3600s"]),
-                (backup + "state MASTER\npreempt_delay 5", ["4s"]),
-                (backup + "priority 255", ["4s"]), (backup + "nopreempt", ["never"])):
-            with self.subTest(inside):
-                said = self.convert(0, instance("10.1.0.9", inside=inside))
-                self.assertEqual(delays_of(said), wanted)
-                self.assertEqual("stays BACKUP" in said, wanted not in ([], ["5s"], ["never"]))
-
-    def test_a_sync_group_waits_for_its_slowest_instance(self):
-        script = "notify_backup /bin/true"
-        for of_group, of_instance in ((script, ""), ("", script)):
-            said = self.convert(
-                0, f"vrrp_sync_group g {{\ngroup {{ v51eth0 v52eth0 }}\n{of_group}\n}}\n"
-                + instance("10.1.0.9", inside=of_instance)
-                + instance("10.1.0.8", number=52, inside="advert_int 2")
-                + instance("10.1.0.7", number=53))
-            self.assertEqual(delays_of(said), ["8s", "8s"])
-
-    def test_the_wait_begins_after_a_check_that_sleeps(self):
-        for text, keys, wanted in (("sleep 3; x", "timeout 5", "7s"), ("sleep 9", "", "5s"),
-                                   ("x || sleep 3 || killall keepalived", "timeout 5", "4s")):
-            said = self.convert(1, f"vrrp_script c {{\nscript {self.write('c', text)}\n{keys}\n}}\n"
-                                + instance("10.1.0.9", inside="track_script { c }\nnotify true"))
-            self.assertEqual(delays_of(said), [wanted], text)
-
-
-class Variables(unittest.TestCase):
-    def test_the_wait_for_a_notify_script_is_named_unless_the_default_delay_covers_it(self):
-        data = b"KEEPALIVED_VIRTUAL_IPS=10.1.0.9\nKEEPALIVED_NOTIFY=/bin/true\n"
-        self.assertNotIn(b"VIPGOSSIP_PREEMPT_DELAY", run("-", data=data).stderr)
-        self.assertIn(b"VIPGOSSIP_PREEMPT_DELAY=4s",
-                      run("-", data=data + b"KEEPALIVED_CHECK_PORT=80\n").stderr)
 
 
 if __name__ == "__main__":

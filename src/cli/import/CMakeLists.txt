@@ -7,7 +7,8 @@ vg_library(import
           container/container.c container/container_conf.c container/container_file.c
           container/container_hosts.c container/container_setup.c container/container_text.c
           container/container_value.c container/container_yaml.c container/document.c
-          keepalived/expand.c keepalived/keyword.c keepalived/model.c keepalived/tree.c
+          keepalived/expand.c keepalived/keyword.c keepalived/model.c keepalived/timers.c
+          keepalived/tree.c
           base/arena.c base/input.c base/local_host.c base/note.c base/value.c
   LINK vg_conf vg_script vg_servers vg_shared)
 

@@ -35,6 +35,7 @@
  *   document          YAML as a tree; the only user of libyaml
  *
  * keepalived/: reads a keepalived.conf
+ *   timers            how long an instance waits before it takes over
  *   model             its instances, groups and tracked objects as structs
  *   keyword           how each keyword is converted
  *   expand            includes, @ID lines, definitions and sequences

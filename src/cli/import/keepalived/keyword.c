@@ -42,9 +42,9 @@ struct keyword {
 #define WHY_HOST_SETTING                                                                      \
     "not converted. Move it to the network configuration of the host. keepalived removes it " \
     "when it stops, so apply that configuration as soon as 'prepare' or 'finish' has stopped it."
-#define WHY_START_DELAY                                                                   \
-    "not converted. To delay every start, run 'systemctl edit vipgossipd' and add under " \
-    "[Service]:"
+#define WHY_START_DELAY                                                                         \
+    "delays only preemption in the result. To delay every start instead, subtract it from any " \
+    "preempt_delay, run 'systemctl edit vipgossipd' and add under [Service]:"
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */
 static const struct keyword sections[] = {
@@ -109,7 +109,8 @@ static const struct keyword globals[] = {
     {"vrrp_delay_after_boot", DELAY, WHY_START_DELAY},
     {"vrrp_mcast_group4", INFO, WHY_VRRP},
     {"vrrp_mcast_group6", INFO, WHY_VRRP},
-    {"vrrp_down_timer_adverts", INFO, WHY_DOWN_TIMER},
+    {"vrrp_down_timer_adverts", CONVERTED, NULL},
+    {"vrrp_version", CONVERTED, NULL},
     {"vrrp_rt_priority", INFO, "set realtime = true if the host is always busy."},
     {NULL, CONVERTED, NULL},
 };
@@ -187,7 +188,7 @@ static const struct keyword instance[] = {
     {"higher_prio_send_advert", INFO, WHY_VRRP},
     {"owner_ignore_adverts", INFO, WHY_VRRP},
     {"kernel_rx_buf_size", INFO, WHY_VRRP},
-    {"down_timer_adverts", INFO, WHY_DOWN_TIMER},
+    {"down_timer_adverts", CONVERTED, NULL},
     {"timer_expired_backup", INFO, WHY_DOWN_TIMER},
     {"thread_timer_expired", INFO, WHY_DOWN_TIMER},
     {"debug", INFO, "set log_level = debug for a detailed log."},

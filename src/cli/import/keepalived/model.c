@@ -7,6 +7,7 @@
 #include <string.h>
 
 #define PRIORITY_DEFAULT 100
+#define DOWN_ADVERTS_MAX 100
 
 const char *const model_track_keywords[] = {"track_script", "track_process", "track_interface",
                                             "track_file"};
@@ -80,6 +81,21 @@ static const char *find_argument(const struct statement *section, const char *ke
     return found != NULL ? tree_word(found, 1) : otherwise;
 }
 
+/* Both return 0 for a value that is missing, or that keepalived rejects. */
+static int parse_down_adverts(struct arena *arena, const char *text)
+{
+    const int count = value_number(arena, text, 0);
+
+    return count >= 1 && count <= DOWN_ADVERTS_MAX ? count : 0;
+}
+
+static int parse_version(struct arena *arena, const char *text)
+{
+    const int version = value_number(arena, text, 0);
+
+    return version == 2 || version == 3 ? version : 0;
+}
+
 static const struct statement *block_of(const struct statement *section, const char *keyword)
 {
     const struct statement *found = find_last(section, keyword);
@@ -143,6 +159,9 @@ static struct instance read_instance(struct arena *arena, const struct statement
         .has_vmac_addr = find_last(section, "use_vmac_addr") != NULL,
         .preempt_delay_ms = value_ms(arena, find_text(section, "preempt_delay"), 0),
         .advert_ms = value_ms(arena, find_text(section, "advert_int"), ADVERT_DEFAULT_MS),
+        .down_adverts = parse_down_adverts(arena, find_text(section, "down_timer_adverts")),
+        .version = parse_version(arena, find_text(section, "version")),
+        .strict_mode = find_argument(section, "strict_mode", NULL),
         .refresh = find_argument(section, "garp_master_refresh", NULL),
         .unicast_source = find_text(section, "unicast_src_ip"),
         .multicast_source = find_text(section, "mcast_src_ip"),
@@ -198,6 +217,23 @@ static struct tracked read_tracked(struct arena *arena, const struct statement *
     return ret;
 }
 
+static void read_global_timers(struct arena *arena, const struct statement *section,
+                               struct globals *ret)
+{
+    const int adverts = parse_down_adverts(arena, find_text(section, "vrrp_down_timer_adverts"));
+    const int version = parse_version(arena, find_text(section, "vrrp_version"));
+
+    if (adverts != 0)
+        ret->down_adverts = adverts;
+    if (version != 0)
+        ret->version = version;
+    ret->is_strict |= find_last(section, "vrrp_strict") != NULL;
+    for (const struct statement *one = section->child; one != NULL; one = one->next)
+        if (value_is_in("vrrp_startup_delay vrrp_delay_after_boot ", one->words[0]))
+            ret->startup_delay_ms = value_clamp(value_ms(arena, tree_word(one, 1), 0),
+                                                ret->startup_delay_ms, INT64_MAX);
+}
+
 static void read_globals(const struct statement *section, struct globals *ret)
 {
     if (find_text(section, "router_id") != NULL)
@@ -217,11 +253,15 @@ void model_read(struct arena *arena, struct host *host)
     for (const struct statement *one = host->root->child; one != NULL; one = one->next) {
         if (strcmp(one->words[0], "global_defs") == 0) {
             read_globals(one, &host->globals);
+            read_global_timers(arena, one, &host->globals);
         } else if (strcmp(one->words[0], "vrrp_instance") == 0) {
             struct instance *instance = arena_alloc(arena, sizeof(*instance));
             if (instance == NULL)
                 return;
             *instance = read_instance(arena, one);
+            if (instance->down_adverts == 0)
+                instance->down_adverts = host->globals.down_adverts;
+            instance->delay_includes_wait = host->is_container;
             if (host->is_container)
                 instance->unit.notify_name = IMAGE_INSTANCE;
             *instances = instance;

@@ -73,7 +73,11 @@ struct instance {
     bool nopreempt;
     bool has_vmac_addr;
     int64_t preempt_delay_ms;
+    bool delay_includes_wait; /* that delay is the default for containers, not keepalived's */
     int64_t advert_ms;
+    int down_adverts;        /* 0: not set, here or in an earlier global_defs */
+    int version;             /* 0: not set */
+    const char *strict_mode; /* its argument; NULL: not set */
     const char *refresh;
     const char *unicast_source;
     const char *multicast_source;
@@ -105,12 +109,16 @@ struct tracked {
     bool init_file;
 };
 
-/* Each member is NULL unless global_defs sets it. */
+/* Each member is NULL or 0 unless global_defs sets it. */
 struct globals {
     const char *router_id;
     const char *default_interface;
     const char *refresh;
     const struct statement *script_user;
+    int down_adverts;
+    int version;
+    bool is_strict;
+    int64_t startup_delay_ms; /* the longer of vrrp_startup_delay and vrrp_delay_after_boot */
 };
 
 /* A configuration file as one host reads it. */

@@ -228,15 +228,20 @@ static void note_slow(struct plan *plan, const struct plan_script *script, const
     }
 }
 
-/* The daemon does not add keepalived's wait to what the variables say. */
+/* From the variables, the daemon gets only its own default delay, and not keepalived's wait. */
 static void note_variables(struct plan *plan, const struct plan_vip *vip)
 {
-    if (plan->hosts[0].is_container && vip->backup_wait_ms > 0 &&
-        vip->backup_wait_ms == vip->preempt_delay_ms)
-        note_add(plan->notes, REVIEW_OF(NULL),
-                 "If you use the variables instead of this file, set VIPGOSSIP_PREEMPT_DELAY=%s "
-                 "too. keepalived leaves a notify script that time before it preempts.",
-                 value_duration(plan->arena, vip->backup_wait_ms));
+    for (unsigned node = 0; node < plan->node_count && plan_preempts(vip); node++) {
+        const struct instance *instance = vip->instances[node];
+
+        if (instance != NULL && instance->delay_includes_wait &&
+            instance->preempt_delay_ms < vip->preempt_delay_ms)
+            note_add(plan->notes, REVIEW_OF(NULL),
+                     "If you use the variables instead of this file, set "
+                     "VIPGOSSIP_PREEMPT_DELAY=%s too. A returning keepalived waits that long "
+                     "before it preempts.",
+                     value_duration(plan->arena, vip->preempt_delay_ms));
+    }
 }
 
 void advice_add_notes(struct plan *plan)

@@ -136,8 +136,23 @@ struct globals plan_globals(const struct plan *plan, unsigned node)
             ret.refresh = host->globals.refresh;
         if (host->globals.script_user != NULL)
             ret.script_user = host->globals.script_user;
+        /* Within a file, this default applies only to later instances, which have it already. */
+        if (host->globals.down_adverts != 0 && host->instances == NULL)
+            ret.down_adverts = host->globals.down_adverts;
+        if (host->globals.version != 0)
+            ret.version = host->globals.version;
+        ret.is_strict |= host->globals.is_strict;
+        if (host->globals.startup_delay_ms > ret.startup_delay_ms)
+            ret.startup_delay_ms = host->globals.startup_delay_ms;
     }
     return ret;
+}
+
+struct timers plan_timers(const struct plan *plan, unsigned node, const struct instance *instance)
+{
+    const struct globals globals = plan_globals(plan, node);
+
+    return timers_compute(instance, &globals);
 }
 
 bool plan_vip_has(const struct plan_vip *vip, const char *address)

@@ -9,6 +9,7 @@
 #include "base/local_host.h"
 #include "base/note.h"
 #include "keepalived/model.h"
+#include "keepalived/timers.h"
 
 #include "conf/conf.h"
 
@@ -50,7 +51,6 @@ struct plan_vip {
     bool is_merged; /* merged from several instances because of the limit on VIPs */
     bool preempt;
     int64_t preempt_delay_ms; /* may be DELAY_NEVER */
-    int64_t backup_wait_ms;   /* the part of that delay which replaces keepalived's wait */
     int64_t refresh_s;        /* 0: default */
 };
 
@@ -63,7 +63,6 @@ struct plan_check {
     const char *interval; /* a template variable, in seconds; may be NULL */
     int64_t interval_ms;
     int64_t timeout_ms; /* 0: default */
-    int64_t sleep_ms;   /* how long a healthy run may sleep */
     int rise;
     int fall;
     int weight; /* 0: none */
@@ -105,7 +104,8 @@ struct plan {
     unsigned notify_count;
     struct plan_script *scripts; /* those that need advice (advice.h) */
     int64_t interval_ms;         /* the shortest advert_int */
-    bool intervals_differ;
+    int64_t down_ms;             /* the shortest advert_int times down_timer_adverts, as written */
+    int64_t longest_down_ms;     /* the longest, after keepalived has rounded advert_int */
 };
 
 /* --- lookups that the steps share --- */
@@ -143,6 +143,8 @@ const struct tracked *plan_find_tracked(const struct plan *plan, unsigned node,
 
 /* Returns the global_defs of the node's files; later files win. `router_id` is not filled in. */
 struct globals plan_globals(const struct plan *plan, unsigned node);
+
+struct timers plan_timers(const struct plan *plan, unsigned node, const struct instance *instance);
 
 /* Returns the sync group of an instance, or NULL. */
 const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,

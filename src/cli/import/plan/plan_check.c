@@ -168,8 +168,6 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
                       .has_weight = track->weight != 0,
                       .timeout_ms = value_clamp(ret->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS)});
     ret->may_stop = program_may_stop(&program);
-    /* A script that stops keepalived sleeps only while it tries to restart the service. */
-    ret->sleep_ms = ret->may_stop ? 0 : value_clamp(program.reliance.sleep_ms, 0, ret->timeout_ms);
     ret->values = ret->exec = program.exec;
     if (builtin_find(plan->arena, &program.words, &builtin)) {
         use_builtin(plan, &builtin, ret);
@@ -200,8 +198,9 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
     /* A node must notice that its heartbeat link is down before it declares its peers dead. When
      * the link returns, `rise` gives the node time to hear its peers, as in keepalived. */
     if (track->is_primary) {
-        const int64_t listen_ms =
+        const int64_t least_ms =
             STARTUP_ADVERTS * value_clamp(plan->interval_ms, ADVERT_DEFAULT_MS, INTERVAL_MAX_MS);
+        const int64_t listen_ms = value_clamp(plan->down_ms, least_ms, INTERVAL_MAX_MS);
 
         ret->interval_ms = INTERVAL_MIN_MS;
         ret->rise = (int)value_clamp(listen_ms / INTERVAL_MIN_MS, 1, COUNT_MAX);

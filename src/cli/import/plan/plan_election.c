@@ -103,35 +103,44 @@ static void convert_priority(struct plan *plan, struct plan_vip *vip, unsigned n
                  vip->name, base);
 }
 
-/* Returns the preempt_delay that keepalived applies to an instance, or DELAY_NEVER. */
-static int64_t delay_of_instance(struct plan *plan, const struct instance *instance)
-{
-    const bool nopreempt = instance->nopreempt;
-    const int64_t delay_ms = instance->preempt_delay_ms;
-    const bool is_owner = instance->priority == PRIORITY_OWNER;
-    const bool is_master = instance->starts_as_master;
+/* When a node takes a VIP back. Both members are DELAY_NEVER if it does not. */
+struct delay {
+    int64_t configured_ms; /* the preempt_delay that keepalived applies */
+    int64_t total_ms;      /* with the wait that keepalived adds to it */
+};
 
-    if ((is_master && delay_ms > 0) || ((is_master || is_owner) && nopreempt))
+static struct delay delay_of_instance(struct plan *plan, unsigned node,
+                                      const struct instance *instance)
+{
+    const struct timers timers = plan_timers(plan, node, instance);
+    const bool always_preempts = instance->starts_as_master || instance->priority == PRIORITY_OWNER;
+
+    if (instance->nopreempt && !always_preempts)
+        return (struct delay){DELAY_NEVER, DELAY_NEVER};
+    if (instance->nopreempt)
         note_add(plan->notes, INFO_AT(instance->place),
-                 "keepalived ignores %s with %s, and so does the result.",
-                 nopreempt ? "nopreempt" : "preempt_delay",
-                 is_master ? "state MASTER" : "priority 255");
-    if (is_master)
-        return 0;
-    return nopreempt && !is_owner ? DELAY_NEVER : value_clamp(delay_ms, 0, DELAY_MAX_MS);
+                 "keepalived ignores nopreempt with %s, and so does the result.",
+                 instance->starts_as_master ? "state MASTER" : "priority 255");
+    else if (timers.why_ignored != NULL)
+        note_add(plan->notes, INFO_AT(instance->place),
+                 "keepalived ignores preempt_delay with %s, and so does the result.",
+                 timers.why_ignored);
+    return (struct delay){timers.preempt_delay_ms, timers.return_ms};
 }
 
-/* Returns the node's preempt delay for a VIP. A sync group preempts only when all of its instances
- * do. */
-static int64_t delay_of(struct plan *plan, const struct plan_vip *vip, unsigned node)
+/* Returns the node's delay for a VIP. A sync group preempts only when all of its instances do. */
+static struct delay delay_of(struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    int64_t ret = 0;
+    struct delay ret = {0, 0};
 
-    for (unsigned i = 0; i < plan->vip_count && ret != DELAY_NEVER; i++) {
+    for (unsigned i = 0; i < plan->vip_count; i++) {
         if (!plan_move_together(vip, &plan->vips[i]) || plan->vips[i].instances[node] == NULL)
             continue;
-        const int64_t delay_ms = delay_of_instance(plan, plan->vips[i].instances[node]);
-        ret = delay_ms == DELAY_NEVER || delay_ms > ret ? delay_ms : ret;
+        const struct delay own = delay_of_instance(plan, node, plan->vips[i].instances[node]);
+        if (own.total_ms == DELAY_NEVER)
+            return own;
+        ret.configured_ms = value_clamp(own.configured_ms, ret.configured_ms, DELAY_MAX_MS);
+        ret.total_ms = value_clamp(own.total_ms, ret.total_ms, DELAY_MAX_MS);
     }
     return ret;
 }
@@ -146,87 +155,57 @@ static bool can_outrank(const struct plan *plan, const struct plan_vip *vip, uns
     return false;
 }
 
-/* Chooses one preemption setting for all nodes. If their files differ, the shortest delay wins. */
+/* Returns true if the node outranks another while all checks pass. */
+static bool is_preferred(const struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    for (unsigned i = 0; i < plan->node_count; i++)
+        if (vip->instances[i] != NULL && vip->priorities[node] > vip->priorities[i])
+            return true;
+    return false;
+}
+
+/* Chooses one delay for all nodes: the longest, so that no node returns sooner than before. The
+ * preferred nodes decide if any of them preempts. The others preempt only by a weight, which
+ * vipgossip does not delay. */
 static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
 {
-    int64_t agreed = DELAY_NEVER;
+    int64_t preferred_ms = DELAY_NEVER;
+    int64_t other_ms = DELAY_NEVER;
+    int64_t configured_ms = 0;
     bool is_first = true;
+    bool differs = false;
 
     for (unsigned node = 0; node < plan->node_count; node++) {
         if (vip->instances[node] == NULL || !can_outrank(plan, vip, node))
             continue;
-        const int64_t own = delay_of(plan, vip, node);
-        if (!is_first && own != agreed)
-            note_add(
-                plan->notes, REVIEW_OF(vip),
-                "%s: nopreempt or preempt_delay differs between the nodes. In the result every "
-                "node preempts, after the shortest delay. To keep the difference, run "
-                "'vipgossip import' on each host.",
-                vip->name);
-        if (agreed == DELAY_NEVER || (own != DELAY_NEVER && own < agreed))
-            agreed = own;
+        const struct delay own = delay_of(plan, vip, node);
+        int64_t *longest_ms = is_preferred(plan, vip, node) ? &preferred_ms : &other_ms;
+
+        *longest_ms = value_clamp(own.total_ms, *longest_ms, DELAY_MAX_MS);
+        differs |= !is_first && own.configured_ms != configured_ms;
+        configured_ms = own.configured_ms;
         is_first = false;
     }
-    vip->preempt = agreed != DELAY_NEVER;
-    vip->preempt_delay_ms = vip->preempt ? agreed : 0;
-}
+    const int64_t agreed_ms = preferred_ms != DELAY_NEVER ? preferred_ms : other_ms;
 
-/* keepalived's master-down time is three adverts plus a skew of less than one [RFC 5798 6.1]. */
-#define MASTER_DOWN_ADVERTS 4
-
-static bool notifies_backup(const struct unit *unit)
-{
-    return unit->notifies[NOTIFY_BACKUP] != NULL || unit->notifies[NOTIFY_ANY] != NULL;
-}
-
-/* At a start, keepalived's wait and the BACKUP call both follow the first result of each check,
- * whereas preempt_delay is already running. */
-static int64_t first_results_ms(const struct plan *plan, const struct plan_vip *vip,
-                                int64_t least_ms)
-{
-    for (unsigned i = 0; i < plan->check_count; i++)
-        if ((plan->checks[i].vips >> (vip - plan->vips) & 1) != 0)
-            least_ms = value_clamp(plan->checks[i].sleep_ms, least_ms, DELAY_MAX_MS);
-    return least_ms;
-}
-
-/* Returns the time that keepalived leaves a BACKUP script before it preempts, or 0 without such a
- * script. A sync group waits for its slowest instance. Priority 255 skips the wait only at a
- * start, not after a fault, so it is no exception. */
-static int64_t backup_wait_of(const struct plan *plan, const struct plan_vip *vip)
-{
-    bool has_script = false;
-    int64_t advert_ms = 0;
-    int64_t checks_ms = 0;
-
-    for (const struct plan_vip *one = plan->vips; one < plan->vips + plan->vip_count; one++) {
-        for (unsigned node = 0; node < plan->node_count && plan_move_together(vip, one); node++) {
-            const struct instance *instance = one->instances[node];
-
-            if (instance == NULL)
-                continue;
-            has_script |=
-                notifies_backup(&instance->unit) || notifies_backup(unit_of(plan, one, node));
-            advert_ms = value_clamp(instance->advert_ms, advert_ms, DELAY_MAX_MS);
-            checks_ms = first_results_ms(plan, one, checks_ms);
-        }
-    }
-    return has_script ? checks_ms + MASTER_DOWN_ADVERTS * advert_ms : 0;
+    vip->preempt = agreed_ms != DELAY_NEVER;
+    vip->preempt_delay_ms = vip->preempt ? agreed_ms : 0;
+    if (differs)
+        note_add(plan->notes, REVIEW_OF(vip),
+                 "%s: nopreempt or preempt_delay differs between the nodes. In the result every "
+                 "node preempts, after %s. To keep the difference, run 'vipgossip import' on each "
+                 "host.",
+                 vip->name, value_duration(plan->arena, agreed_ms));
 }
 
 static void convert_preemption(struct plan *plan, struct plan_vip *vip)
 {
     if (plan_is_per_host(plan)) {
         vip->preempt = true; /* must match on all nodes; others may lack nopreempt */
-        vip->preempt_delay_ms = delay_of(plan, vip, 0);
+        vip->preempt_delay_ms = delay_of(plan, vip, 0).total_ms;
     } else {
         agree_on_delay(plan, vip);
     }
-    if (!plan_preempts(vip))
-        return;
-    vip->backup_wait_ms = backup_wait_of(plan, vip);
-    vip->preempt_delay_ms =
-        value_clamp(vip->preempt_delay_ms + vip->backup_wait_ms, 0, DELAY_MAX_MS);
 }
 
 static bool are_ranked_alike(const struct plan *plan, const struct plan_vip *a,

@@ -421,15 +421,20 @@ static void finish_vip(struct plan *plan, struct plan_vip *vip)
     }
 }
 
-/* Picks the shortest advert_int as the cluster's single interval, so that no instance fails over
- * later than before. */
-static void find_interval(struct plan *plan, const struct instance *instance)
+/* Picks the shortest advert_int and master-down time for the whole cluster, so that no instance
+ * fails over later than before. */
+static void find_timing(struct plan *plan, const struct source *source)
 {
-    const int64_t ms = value_clamp(instance->advert_ms, INTERVAL_MIN_MS, INTERVAL_MAX_MS);
+    const struct timers timers = plan_timers(plan, source->node, source->instance);
+    const int64_t advert_ms = value_clamp(source->instance->advert_ms, INTERVAL_MIN_MS, INT64_MAX);
+    const int64_t interval_ms = value_clamp(advert_ms, 0, INTERVAL_MAX_MS);
 
-    plan->intervals_differ |= plan->interval_ms != 0 && ms != plan->interval_ms;
-    if (plan->interval_ms == 0 || ms < plan->interval_ms)
-        plan->interval_ms = ms;
+    if (plan->interval_ms == 0 || interval_ms < plan->interval_ms)
+        plan->interval_ms = interval_ms;
+    if (plan->down_ms == 0 || timers.down_adverts * advert_ms < plan->down_ms)
+        plan->down_ms = timers.down_adverts * advert_ms;
+    if (timers.down_adverts * timers.advert_ms > plan->longest_down_ms)
+        plan->longest_down_ms = timers.down_adverts * timers.advert_ms;
 }
 
 static const char *lowest_address(const struct plan_vip *vip)
@@ -487,7 +492,7 @@ void plan_vips(struct plan *plan)
             source.interface = plan_interface(plan, source.node, source.instance);
             source.family = 0;
             convert_addresses(plan, &source);
-            find_interval(plan, source.instance);
+            find_timing(plan, &source);
         }
     }
     /* Hosts that are converted separately must arrive at the same names. */

@@ -8,7 +8,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define MISSED_ADVERTS  3 /* after which VRRP fails over [RFC 5798 6.1] */
 #define COLUMNS_MAX     96
 #define VALUES_PER_LINE 4
 
@@ -156,17 +155,13 @@ static void write_priorities(const struct plan *plan, FILE *out, const struct pl
 static void write_preemption(const struct plan *plan, FILE *out, const struct plan_vip *vip)
 {
     (void)fprintf(out, "    %s = false\n", vip->preempt ? "preempt_equal" : "preempt");
-    if (vip->backup_wait_ms > 0)
+    if (plan_preempts(vip)) {
         write_comment(out, "    ",
-                      arena_format(plan->arena,
-                                   "A returning keepalived stays BACKUP for up to %s before it "
-                                   "preempts. The next line includes that time, because a notify "
-                                   "script may need it.",
-                                   value_duration(plan->arena, vip->backup_wait_ms)));
-    if (vip->preempt_delay_ms == DELAY_NEVER)
-        (void)fprintf(out, "    preempt_delay = never  # nopreempt, for this node\n");
-    else if (vip->preempt_delay_ms > 0)
+                      "A returning node waits before it preempts, as keepalived does.");
         write_duration(plan, out, "    preempt_delay", vip->preempt_delay_ms);
+    } else if (vip->preempt) {
+        (void)fprintf(out, "    preempt_delay = never  # nopreempt, for this node\n");
+    }
 }
 
 static void write_notify(FILE *out, const struct plan_notify *notify)
@@ -250,6 +245,18 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
     (void)fprintf(out, "}\n");
 }
 
+/* Returns how the result's failover time compares with keepalived's, as the end of a sentence. */
+static const char *compare_failover(const struct plan *plan, int64_t failover_ms)
+{
+    if (failover_ms < plan->down_ms)
+        return "; keepalived tolerated more, but this is the limit";
+    if (failover_ms > plan->down_ms)
+        return ", which is the minimum at this interval";
+    if (failover_ms < plan->longest_down_ms)
+        return "; keepalived tolerated more in other instances, or because it rounded advert_int";
+    return ", as with keepalived";
+}
+
 /* Writes the interval, and a tolerance with which the standbys wait as long as VRRP's did.
  * keepalived's default interval is omitted: most files merely repeat it, and a shorter one
  * tolerates longer pauses at the same failover time. */
@@ -261,13 +268,8 @@ static void write_timing(const struct plan *plan, FILE *out)
                    : plan->interval_ms;
     const int64_t least_ms =
         (int64_t)(conf_pause_least_ns((uint64_t)interval_ms * NS_PER_MS) / NS_PER_MS);
-    const int64_t wanted_ms = MISSED_ADVERTS * plan->interval_ms - interval_ms;
-    const int64_t tolerance_ms =
-        value_clamp(wanted_ms, least_ms, (int64_t)(CONF_PAUSE_MAX_NS / NS_PER_MS));
-    const char *likeness =
-        plan->intervals_differ
-            ? ", as with keepalived's shortest advert_int; its other instances tolerated more"
-            : ", as with keepalived";
+    const int64_t tolerance_ms = value_clamp(plan->down_ms - interval_ms, least_ms,
+                                             (int64_t)(CONF_PAUSE_MAX_NS / NS_PER_MS));
 
     if (!is_default)
         write_duration(plan, out, "interval", interval_ms);
@@ -276,9 +278,7 @@ static void write_timing(const struct plan *plan, FILE *out)
                                "A holder that pauses this long, as for a snapshot, keeps its "
                                "VIPs%s. Without this line, a dead host is replaced within %" PRId64
                                " ms instead of %" PRId64 " ms.",
-                               tolerance_ms == wanted_ms
-                                   ? likeness
-                                   : "; keepalived tolerated more, but this is the limit",
+                               compare_failover(plan, interval_ms + tolerance_ms),
                                interval_ms + least_ms, interval_ms + tolerance_ms));
     write_duration(plan, out, "pause_tolerance", tolerance_ms);
 }

@@ -169,15 +169,17 @@ static void assert_reading(const struct example *example, const char *reader)
         fail_msg("%s does not report \"%s\":\n%s", reader, example->note, reading.notes);
 }
 
-/* Only import keeps keepalived's wait for a script that gets BACKUP. */
-static void subtract_backup_wait(struct conf *conf)
+/* Only import keeps keepalived's wait. It must then say how the variables get the same delay. */
+static void remove_advised_delay(struct conf *conf)
 {
-    const uint64_t advert_ns = conf->interval_ns > NS_PER_S ? conf->interval_ns : NS_PER_S;
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        char advice[64] = "";
 
-    if (conf->notify_count == 0 || !conf_notify_is_for(&conf->notifies[0], CONF_NOTIFY_BACKUP))
-        return;
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        conf->vips[i].preempt_delay_ns -= 4 * advert_ns;
+        (void)buffer_append(advice, sizeof(advice), "set VIPGOSSIP_PREEMPT_DELAY=%us too",
+                            (unsigned)(conf->vips[i].preempt_delay_ns / NS_PER_S));
+        if (strstr(reading.notes, advice) != NULL)
+            conf->vips[i].preempt_delay_ns = 0;
+    }
 }
 
 static void assert_both_readers(const struct example *examples, size_t count)
@@ -186,7 +188,7 @@ static void assert_both_readers(const struct example *examples, size_t count)
         read_as_daemon(&examples[i]);
         assert_reading(&examples[i], "the daemon");
         read_by_import(&examples[i]);
-        subtract_backup_wait(&reading.conf);
+        remove_advised_delay(&reading.conf);
         assert_reading(&examples[i], "import");
     }
 }

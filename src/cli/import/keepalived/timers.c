@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: MIT
+#include "keepalived/timers.h"
+
+#define DOWN_ADVERTS_DEFAULT 3 /* [RFC 5798 6.1] */
+#define SECOND_MS            1000
+#define ADVERT_MIN_MS        10 /* also the unit of VRRPv3's adverts */
+#define ADVERT_MAX_MS        255000
+#define ADVERT_V3_MAX_MS     40950
+#define PREEMPT_DELAY_MAX_MS 1000000
+
+static bool is_ipv6(const struct member *member)
+{
+    return member != NULL && member->is_address && member->value.ip.family == AF_INET6;
+}
+
+static bool is_version_3(const struct instance *instance, const struct globals *globals)
+{
+    if (instance->version != 0)
+        return instance->version == 3;
+    return globals->version == 3 || is_ipv6(instance->addresses) || is_ipv6(instance->peers);
+}
+
+/* VRRPv2 has whole seconds only, so "advert_int 0.2" means 1 s there. */
+static int64_t round_advert(int64_t written_ms, bool is_v3)
+{
+    const int64_t unit_ms = is_v3 ? ADVERT_MIN_MS : SECOND_MS;
+
+    if (written_ms < ADVERT_MIN_MS || written_ms > ADVERT_MAX_MS)
+        return ADVERT_DEFAULT_MS;
+    return value_clamp((written_ms + unit_ms / 2) / unit_ms * unit_ms, unit_ms,
+                       is_v3 ? ADVERT_V3_MAX_MS : ADVERT_MAX_MS);
+}
+
+static const char *find_why_ignored(const struct instance *instance, bool is_strict)
+{
+    if (instance->preempt_delay_ms == 0)
+        return NULL;
+    if (instance->starts_as_master)
+        return "state MASTER";
+    if (instance->preempt_delay_ms > PREEMPT_DELAY_MAX_MS)
+        return "a value above 1000";
+    return is_strict ? "strict mode" : NULL;
+}
+
+/*
+ * A backup accepts a lower priority's adverts until its preempt_delay ends, and takes over one
+ * master-down time after the last of them. That time includes a skew, which is less than one second
+ * in VRRPv2, and less than one advert in VRRPv3. Neither state MASTER nor priority 255 shortens the
+ * wait after a fault.
+ */
+static int64_t compute_return_ms(const struct instance *instance, const struct timers *timers,
+                                 bool is_v3)
+{
+    const int64_t advert_ms = timers->advert_ms;
+    const int64_t down_ms = timers->down_adverts * advert_ms + (is_v3 ? advert_ms : SECOND_MS);
+
+    if (instance->delay_includes_wait)
+        return timers->preempt_delay_ms > down_ms ? timers->preempt_delay_ms : down_ms;
+    return (timers->preempt_delay_ms + advert_ms - 1) / advert_ms * advert_ms + down_ms;
+}
+
+struct timers timers_compute(const struct instance *instance, const struct globals *globals)
+{
+    const bool is_v3 = is_version_3(instance, globals);
+    const bool is_strict = instance->strict_mode != NULL
+                               ? !value_is_in("false off no ", instance->strict_mode)
+                               : globals->is_strict;
+    const int adverts =
+        instance->down_adverts != 0 ? instance->down_adverts : globals->down_adverts;
+    struct timers ret = {
+        .advert_ms = round_advert(instance->advert_ms, is_v3),
+        .down_adverts = adverts == 0 || is_strict ? DOWN_ADVERTS_DEFAULT : adverts,
+        .why_ignored = find_why_ignored(instance, is_strict),
+    };
+
+    ret.preempt_delay_ms = ret.why_ignored == NULL ? instance->preempt_delay_ms : 0;
+    ret.return_ms = globals->startup_delay_ms + compute_return_ms(instance, &ret, is_v3);
+    return ret;
+}

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """import_advice.py DIRECTORY: what `vipgossip import` advises for scripts that stop keepalived or
-need time, and how it keeps keepalived's wait."""
+need time."""
 import re
 import unittest
 

@@ -34,12 +34,12 @@ class Preemption(Conversions):
         self.assert_delays(0, ('vrrp_script c {\nscript "sleep 3"\ntimeout 5\nuser nobody\n}\n'
                                + web("track_script { c }\nnotify /bin/true"), "4s"))
 
-    def test_version_2_has_whole_seconds_and_a_skew_of_one_second(self):
-        for advert, wanted in (("0.2", "4s"), ("1.4", "4s"), ("1.5", "7s"), ("10", "31s"),
+    def test_version_2_has_whole_seconds(self):
+        for advert, wanted in (("0.2", "4s"), ("1.4", "4s"), ("1.5", "8s"), ("10", "40s"),
                                ("0", "4s"), ("256", "4s")):
             self.assert_delays(0, (web(f"advert_int {advert}"), wanted))
 
-    def test_version_3_has_fractions_and_a_skew_of_one_advert(self):
+    def test_version_3_has_fractions(self):
         fast = "advert_int 0.2\n"
         self.assert_delays(0, (web(fast + "version 3"), "800ms"),
                            (web(fast) + defaults("vrrp_version 3"), "800ms"),
@@ -57,18 +57,32 @@ class Preemption(Conversions):
                            (ten + web("down_timer_adverts 0"), "11s"),
                            (defaults("down_timer_adverts 10") + web(), "4s"))
 
-    def test_preempt_delay_is_added_unless_keepalived_ignores_it(self):
-        self.assert_delays(0, (web("preempt_delay 5"), "9s"), (web("preempt_delay 1000"), "1004s"),
-                           (web("preempt_delay 5\nadvert_int 2"), "13s"))
-        for inside in ("preempt_delay 1001", "preempt_delay 5\nstate MASTER"):
-            said = self.convert(0, web(inside))
-            self.assertEqual(delays_of(said), ["4s"])
-            self.assertIn("keepalived ignores preempt_delay", said)
+    def test_preempt_delay_is_added_in_whole_adverts_unless_state_master_cancels_it(self):
+        self.assert_delays(0, (web("preempt_delay 5"), "9s"), (web("preempt_delay 9999"), "3600s"),
+                           (web("preempt_delay 5\nadvert_int 2"), "14s"))
+        said = self.convert(0, web("preempt_delay 5\nstate MASTER"))
+        self.assertEqual(delays_of(said), ["4s"])
+        self.assertIn("keepalived ignores preempt_delay with state MASTER", said)
 
-    def test_strict_mode_cancels_both_keywords(self):
-        both, strict = "preempt_delay 5\ndown_timer_adverts 10\n", defaults("vrrp_strict")
-        self.assert_delays(1, (strict + web(both), "4s"), (web(both + "strict_mode"), "4s"),
-                           (strict + web(both + "strict_mode off"), "16s"))
+    def test_strict_mode_cancels_down_timer_adverts(self):
+        ten, strict = "down_timer_adverts 10\n", defaults("vrrp_strict")
+        self.assert_delays(1, (strict + web(ten), "4s"), (web(ten + "strict_mode"), "4s"),
+                           (strict + web(ten + "strict_mode off"), "11s"))
+
+    def test_strict_mode_and_ah_cancel_state_master_below_priority_255(self):
+        master = "state MASTER\npriority 150\n"
+        ah = "authentication {\nauth_type AH\nauth_pass secret\n}\n"
+        self.assert_delays(1, (web(master + "strict_mode\nnopreempt"), "never"),
+                           (web(master + ah + "strict_mode\npreempt_delay 5"), "4s"))
+        self.assert_delays(0, (web(master + ah + "nopreempt"), "never"),
+                           (web(master + ah + "preempt_delay 5"), "9s"),
+                           (web(master + ah + "version 3\nnopreempt"), "4s"),
+                           (web("state MASTER\n" + ah + "preempt_delay 5"), "4s"))
+
+    def test_a_long_wait_needs_no_review_for_a_slow_script(self):
+        for inside in ("advert_int 8", "preempt_delay 1800"):
+            self.convert(0, defaults("script_user nobody")
+                         + web(f'{inside}\nnotify_backup "/bin/sleep 10"'))
 
     def test_a_startup_delay_is_added(self):
         self.assert_delays(
@@ -98,7 +112,7 @@ class Preemption(Conversions):
     def test_variables_are_advised_the_wait_unless_the_default_delay_covers_it(self):
         for variable, delay, is_advised in (("NOTIFY=/bin/true", "15s", False),
                                             ("CHECK_PORT=80", "4s", True),
-                                            ("ADVERT_INT=10", "31s", True)):
+                                            ("ADVERT_INT=10", "40s", True)):
             done = run("-", data=f"KEEPALIVED_VIRTUAL_IPS=10.1.0.9\nKEEPALIVED_{variable}".encode())
             self.assertEqual(delays_of(done.stdout.decode()), [delay])
             self.assertEqual(re.findall(r"VIPGOSSIP_PREEMPT_DELAY=(\w+)", done.stderr.decode()),

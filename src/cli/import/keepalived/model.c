@@ -81,7 +81,7 @@ static const char *find_argument(const struct statement *section, const char *ke
     return found != NULL ? tree_word(found, 1) : otherwise;
 }
 
-/* Both return 0 for a value that is missing, or that keepalived rejects. */
+/* Returns 0 for a value that is missing, or that keepalived rejects. So does parse_version(). */
 static int parse_down_adverts(struct arena *arena, const char *text)
 {
     const int count = value_number(arena, text, 0);
@@ -148,6 +148,7 @@ static struct unit read_unit(struct arena *arena, const struct statement *sectio
 static struct instance read_instance(struct arena *arena, const struct statement *section)
 {
     const char *state = find_text(section, "state");
+    const struct statement *auth = find_last(section, "authentication");
     struct instance ret = {
         .unit = read_unit(arena, section),
         .place = section->place,
@@ -162,6 +163,7 @@ static struct instance read_instance(struct arena *arena, const struct statement
         .down_adverts = parse_down_adverts(arena, find_text(section, "down_timer_adverts")),
         .version = parse_version(arena, find_text(section, "version")),
         .strict_mode = find_argument(section, "strict_mode", NULL),
+        .has_ah = auth != NULL && strcmp(find_argument(auth, "auth_type", ""), "AH") == 0,
         .refresh = find_argument(section, "garp_master_refresh", NULL),
         .unicast_source = find_text(section, "unicast_src_ip"),
         .multicast_source = find_text(section, "mcast_src_ip"),

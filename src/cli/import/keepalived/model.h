@@ -78,6 +78,7 @@ struct instance {
     int down_adverts;        /* 0: not set, here or in an earlier global_defs */
     int version;             /* 0: not set */
     const char *strict_mode; /* its argument; NULL: not set */
+    bool has_ah;             /* auth_type AH */
     const char *refresh;
     const char *unicast_source;
     const char *multicast_source;

@@ -6,7 +6,6 @@
 #define ADVERT_MIN_MS        10 /* also the unit of VRRPv3's adverts */
 #define ADVERT_MAX_MS        255000
 #define ADVERT_V3_MAX_MS     40950
-#define PREEMPT_DELAY_MAX_MS 1000000
 
 static bool is_ipv6(const struct member *member)
 {
@@ -31,28 +30,15 @@ static int64_t round_advert(int64_t written_ms, bool is_v3)
                        is_v3 ? ADVERT_V3_MAX_MS : ADVERT_MAX_MS);
 }
 
-static const char *find_why_ignored(const struct instance *instance, bool is_strict)
-{
-    if (instance->preempt_delay_ms == 0)
-        return NULL;
-    if (instance->starts_as_master)
-        return "state MASTER";
-    if (instance->preempt_delay_ms > PREEMPT_DELAY_MAX_MS)
-        return "a value above 1000";
-    return is_strict ? "strict mode" : NULL;
-}
-
 /*
  * A backup accepts a lower priority's adverts until its preempt_delay ends, and takes over one
- * master-down time after the last of them. That time includes a skew, which is less than one second
- * in VRRPv2, and less than one advert in VRRPv3. Neither state MASTER nor priority 255 shortens the
- * wait after a fault.
+ * master-down time after the last of them. That time includes a skew of less than one advert.
+ * State MASTER and priority 255 are no exceptions, because they wait too after a fault.
  */
-static int64_t compute_return_ms(const struct instance *instance, const struct timers *timers,
-                                 bool is_v3)
+static int64_t compute_return_ms(const struct instance *instance, const struct timers *timers)
 {
     const int64_t advert_ms = timers->advert_ms;
-    const int64_t down_ms = timers->down_adverts * advert_ms + (is_v3 ? advert_ms : SECOND_MS);
+    const int64_t down_ms = (timers->down_adverts + 1) * advert_ms;
 
     if (instance->delay_includes_wait)
         return timers->preempt_delay_ms > down_ms ? timers->preempt_delay_ms : down_ms;
@@ -67,13 +53,18 @@ struct timers timers_compute(const struct instance *instance, const struct globa
                                : globals->is_strict;
     const int adverts =
         instance->down_adverts != 0 ? instance->down_adverts : globals->down_adverts;
+    /* With AH, which only VRRPv2 has, or in strict mode, only the owner may start as MASTER.
+     * A nopreempt then counts, but strict mode allows no preempt_delay. */
+    const bool is_owner = instance->priority == PRIORITY_OWNER;
+    const bool uses_ah = instance->has_ah && !is_v3 && !is_strict;
+    const bool cancels_delay = instance->starts_as_master && (is_owner || !uses_ah);
     struct timers ret = {
         .advert_ms = round_advert(instance->advert_ms, is_v3),
         .down_adverts = adverts == 0 || is_strict ? DOWN_ADVERTS_DEFAULT : adverts,
-        .why_ignored = find_why_ignored(instance, is_strict),
+        .preempts = !instance->nopreempt || is_owner || (cancels_delay && !is_strict),
+        .preempt_delay_ms = cancels_delay ? 0 : instance->preempt_delay_ms,
     };
 
-    ret.preempt_delay_ms = ret.why_ignored == NULL ? instance->preempt_delay_ms : 0;
-    ret.return_ms = globals->startup_delay_ms + compute_return_ms(instance, &ret, is_v3);
+    ret.return_ms = globals->startup_delay_ms + compute_return_ms(instance, &ret);
     return ret;
 }

@@ -105,7 +105,7 @@ static void convert_priority(struct plan *plan, struct plan_vip *vip, unsigned n
 
 /* When a node takes a VIP back. Both members are DELAY_NEVER if it does not. */
 struct delay {
-    int64_t configured_ms; /* the preempt_delay that keepalived applies */
+    int64_t configured_ms; /* from keepalived's preempt_delay alone */
     int64_t total_ms;      /* with the wait that keepalived adds to it */
 };
 
@@ -113,18 +113,14 @@ static struct delay delay_of_instance(struct plan *plan, unsigned node,
                                       const struct instance *instance)
 {
     const struct timers timers = plan_timers(plan, node, instance);
-    const bool always_preempts = instance->starts_as_master || instance->priority == PRIORITY_OWNER;
 
-    if (instance->nopreempt && !always_preempts)
+    if (!timers.preempts)
         return (struct delay){DELAY_NEVER, DELAY_NEVER};
-    if (instance->nopreempt)
+    if (instance->nopreempt || timers.preempt_delay_ms < instance->preempt_delay_ms)
         note_add(plan->notes, INFO_AT(instance->place),
-                 "keepalived ignores nopreempt with %s, and so does the result.",
+                 "keepalived ignores %s with %s, and so does the result.",
+                 instance->nopreempt ? "nopreempt" : "preempt_delay",
                  instance->starts_as_master ? "state MASTER" : "priority 255");
-    else if (timers.why_ignored != NULL)
-        note_add(plan->notes, INFO_AT(instance->place),
-                 "keepalived ignores preempt_delay with %s, and so does the result.",
-                 timers.why_ignored);
     return (struct delay){timers.preempt_delay_ms, timers.return_ms};
 }
 

@@ -105,6 +105,7 @@ class Preemption(Conversions):
                 for i, inside in enumerate(insides))))
 
         self.assertEqual(delays(0, "", "down_timer_adverts 10", "down_timer_adverts 20"), ["11s"])
+        self.assertEqual(delays(0, "version 3", "version 3\nadvert_int 8"), ["32s"])
         self.assertEqual(delays(1, "preempt_delay 60", ""), ["64s"])
         self.assertEqual(delays(1, "state MASTER", "preempt_delay 300"), ["4s"])
         self.assertEqual(delays(1, "nopreempt", "preempt_delay 5"), ["9s"])

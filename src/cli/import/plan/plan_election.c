@@ -109,10 +109,21 @@ struct delay {
     int64_t total_ms;      /* with the wait that keepalived adds to it */
 };
 
-static struct delay delay_of_instance(struct plan *plan, unsigned node,
-                                      const struct instance *instance)
+/* A VRRPv3 backup adopts the master's advert_int, so the longest of all nodes counts. */
+static struct timers timers_of(const struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    const struct timers timers = plan_timers(plan, node, instance);
+    struct instance slowest = *vip->instances[node];
+
+    for (unsigned i = 0; i < plan->node_count; i++)
+        if (vip->instances[i] != NULL && vip->instances[i]->advert_ms > slowest.advert_ms)
+            slowest.advert_ms = vip->instances[i]->advert_ms;
+    return plan_timers(plan, node, &slowest);
+}
+
+static struct delay delay_of_instance(struct plan *plan, const struct plan_vip *vip, unsigned node)
+{
+    const struct instance *instance = vip->instances[node];
+    const struct timers timers = timers_of(plan, vip, node);
 
     if (!timers.preempts)
         return (struct delay){DELAY_NEVER, DELAY_NEVER};
@@ -132,7 +143,7 @@ static struct delay delay_of(struct plan *plan, const struct plan_vip *vip, unsi
     for (unsigned i = 0; i < plan->vip_count; i++) {
         if (!plan_move_together(vip, &plan->vips[i]) || plan->vips[i].instances[node] == NULL)
             continue;
-        const struct delay own = delay_of_instance(plan, node, plan->vips[i].instances[node]);
+        const struct delay own = delay_of_instance(plan, &plan->vips[i], node);
         if (own.total_ms == DELAY_NEVER)
             return own;
         ret.configured_ms = value_clamp(own.configured_ms, ret.configured_ms, DELAY_MAX_MS);

@@ -118,6 +118,15 @@ def test_the_host_dies_and_returns(start, name, stage):
     judge.conclude()
 
 
+@pytest.mark.parametrize("stage", [stage for stage in STAGES if stage != "prepared"])
+@pytest.mark.parametrize("name", recipes.SLOW_BY_NAME)
+def test_the_preferred_host_reboots_and_its_service_starts_slowly(start, name, stage):
+    pair, judge = start(recipes.SLOW_BY_NAME[name], stage, edits=False)
+    judge.fail_over(pair.preferred.cut_power, pair.recipe.host_failover_seconds)
+    judge.recover(pair.power_on)
+    judge.conclude()
+
+
 def test_redis_keeps_its_writes_over_a_power_cut_after_a_migration_without_edits(start):
     pair, judge = start(recipes.REDIS, "finished", edits=False)
     judge.fail_over(pair.preferred.cut_power, pair.recipe.host_failover_seconds)

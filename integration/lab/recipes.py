@@ -12,12 +12,16 @@ PRIORITIES = {"n1": 101, "n2": 100}
 PEERS = {"n1": network.V4.format(2), "n2": network.V4.format(1)}
 CHECK_SECONDS = 2
 
-KEEPALIVED_CONF = """vrrp_script service {{
+VRRP_SCRIPT = """vrrp_script service {{
     script {check}
     interval {interval}
     {weight}
 }}
-vrrp_instance main {{
+"""
+TRACK_SCRIPT = """track_script {
+        service
+    }"""
+INSTANCE = """vrrp_instance main {{
     state BACKUP
     interface eth0
     virtual_router_id 51
@@ -26,9 +30,7 @@ vrrp_instance main {{
     virtual_ipaddress {{
         {vip}/16
     }}
-    track_script {{
-        service
-    }}
+    {track}
     {notify}
 }}
 """
@@ -65,6 +67,18 @@ def install_haproxy(host: server_host.ServerHost) -> None:
     host.put("/etc/haproxy/haproxy.cfg", HAPROXY_CFG)
 
 
+def install_slow_haproxy(host: server_host.ServerHost, seconds: int = 3) -> None:
+    install_haproxy(host)
+    host.put(f"{server_host.UNITS}/haproxy.service.d/slow.conf",
+             f"[Service]\nExecStartPre=sleep {seconds}\n")
+
+
+def install_awaited_haproxy(host: server_host.ServerHost) -> None:
+    install_slow_haproxy(host, 10)
+    host.put(f"{server_host.UNITS}/keepalived.service.d/after.conf",
+             "[Unit]\nAfter=haproxy.service\n")
+
+
 def install_redis(host: server_host.ServerHost, more: str = "") -> None:
     host.put("/etc/redis/redis.conf", REDIS_CONF + more)
     host.path("/var/lib/redis/dump.rdb").unlink(missing_ok=True)
@@ -80,7 +94,7 @@ def install_primary_or_replica(host: server_host.ServerHost) -> None:
 class Recipe:
     program: str  # its unit has the same name
     install_service: Callable[[server_host.ServerHost], None]
-    check: str  # the script's text
+    check: str = ""  # the script's text
     notify: str = ""  # the script's text; PEER stands for the other host
     weight: int = 0
     advert_seconds: int = 1
@@ -122,13 +136,16 @@ class Recipe:
     def install(self, host: server_host.ServerHost) -> None:
         name = host.host.name
         self.install_service(host)
-        host.put(CHECK, f"#!/bin/sh\n{self.check}", 0o755)
+        text = INSTANCE.format(priority=PRIORITIES[name], vip=cluster.VIP,
+                               advert=self.advert_seconds, track=TRACK_SCRIPT if self.check else "",
+                               notify=f"notify {NOTIFY}" if self.notify else "")
+        if self.check:
+            host.put(CHECK, f"#!/bin/sh\n{self.check}", 0o755)
+            text = VRRP_SCRIPT.format(check=CHECK, interval=CHECK_SECONDS,
+                                      weight=f"weight {self.weight}" if self.weight else "") + text
         if self.notify:
             host.put(NOTIFY, f"#!/bin/sh\n{self.notify}".replace("PEER", PEERS[name]), 0o755)
-        host.put("/etc/keepalived/keepalived.conf", KEEPALIVED_CONF.format(
-            check=CHECK, interval=CHECK_SECONDS, priority=PRIORITIES[name], vip=cluster.VIP,
-            advert=self.advert_seconds, weight=f"weight {self.weight}" if self.weight else "",
-            notify=f"notify {NOTIFY}" if self.notify else ""))
+        host.put("/etc/keepalived/keepalived.conf", text)
 
 
 NGINX = Recipe("/usr/sbin/nginx", install_nginx, check_run_seconds=1, check="""\
@@ -160,3 +177,8 @@ DATABASE = Recipe("/usr/bin/redis-server", install_primary_or_replica, has_data=
                   notify='[ "$3" != MASTER ] || redis-cli replicaof no one\n')
 
 BY_NAME = {"nginx": NGINX, "haproxy": HAPROXY, "redis": REDIS, "database": DATABASE}
+
+# These have no check. keepalived's wait covers the start of the first, and its place in the boot
+# that of the second.
+SLOW_BY_NAME = {"slow": Recipe("/usr/sbin/haproxy", install_slow_haproxy),
+                "awaited": Recipe("/usr/sbin/haproxy", install_awaited_haproxy)}

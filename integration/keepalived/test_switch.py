@@ -1,44 +1,19 @@
 # SPDX-License-Identifier: MIT
 """The switch from keepalived and the way back stop no healthy service. The hosts have systemd,
 Debian's keepalived and nginx."""
-import contextlib
 import re
-import shutil
-import socket
 import time
 
 import pytest
 
-from lab import cluster as lab_cluster
-from lab import network, server_host, systemd
+from lab import server_host, switch_hosts
+from lab.switch_hosts import CONF, INSTANCE, NOTIFY, PREPARE, ROLE, SLEEPER, VIP, drop_in
 
 pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
 
-VIP = lab_cluster.VIP
 UNITS = server_host.UNITS
-CONF = "/etc/keepalived/keepalived.conf"
-PREPARE = "vipgossip migrate prepare </root/cluster.key"
 DOWNLOAD_BYTES = 64 << 20  # more than the sockets can buffer
-INSTANCE = """vrrp_instance web {{
-    interface eth0
-    virtual_router_id 51
-    priority {priority}
-    virtual_ipaddress {{
-        {vip}
-    }}
-    {more}
-}}
-"""
-NOTIFY = "".join(f'notify_{state} "/etc/keepalived/role {state}"\n'
-                 for state in ("master", "backup", "fault"))
-ROLE = """#!/bin/sh
-echo "$1" >>/var/log/calls
-if [ "$1" = master ]; then {start}; else {stop}; fi
-"""
-NGINX = """pid /run/nginx.pid;
-events {{}}
-http {{ server {{ listen 80; location = / {{ return 200 {name}; }} root /srv; }} }}
-"""
+ENABLED = "[Install]\nWantedBy=multi-user.target\n"
 ONESHOT = """[Unit]
 Requires=keepalived.service
 [Service]
@@ -46,85 +21,13 @@ Type=oneshot
 RemainAfterExit=yes
 ExecStart={}
 """
-SLEEPER = "[Service]\nExecStart=/bin/sleep infinity\n"
-
-
-class Hosts:
-    """Hosts that have booted, and that run nothing yet. n1 has the highest priority."""
-
-    def __init__(self, cluster):
-        self.cluster = cluster
-        self.all = [self.boot(name) for name in cluster.nodes]
-        self.master, self.backup = self.all[0], self.all[-1]
-
-    def boot(self, name):
-        host = server_host.ServerHost(self.cluster.net, name)
-        self.cluster.closers += [host.close, host.print_journal]
-        host.put("/root/cluster.key", self.cluster.key, 0o600)
-        host.put("/etc/nginx/nginx.conf", NGINX.format(name=name))
-        host.put("/etc/keepalived/role", ROLE.format(
-            start="systemctl start nginx", stop="systemctl stop nginx"), 0o755)
-        host.put("/var/log/calls", "")
-        host.boot()
-        return host
-
-    def put(self, path, text, mode=0o644):
-        for host in self.all:
-            host.put(path, text, mode)
-
-    def each(self, line):
-        return [host.shell(line) for host in self.all]
-
-    def start(self, more="", command="systemctl enable --now keepalived"):
-        """Starts keepalived, and imports its configuration. Without scripts, nginx always runs."""
-        for host, priority in zip(self.all, (150, 100)):
-            host.put(CONF, INSTANCE.format(priority=priority, vip=VIP, more=more))
-            host.shell(f"systemctl daemon-reload; {'' if more else 'systemctl start nginx;'}"
-                       + command)
-            self.wait_served("n1")
-            if "vipgossip-scripts" in host.shell(
-                    "vipgossip import >/etc/vipgossip/vipgossip.conf", (0, 1)):
-                host.shell("systemctl enable --now vipgossip-scripts.socket")
-
-    def migrate(self):
-        """Returns what `prepare` has printed on the master."""
-        said = self.each(PREPARE)
-        self.each("vipgossip migrate finish")
-        self.wait_served("n1")
-        return said[0]
-
-    def roll_back(self):
-        self.backup.shell("vipgossip migrate back")
-        said = self.master.shell("vipgossip migrate back")
-        self.each(re.search(r"run '(.*)' on each", said)[1])
-
-    def assert_keepalived_fails_over(self):
-        self.wait_served("n1")
-        assert not any(host.runs("vipgossipd") for host in self.all)
-        self.master.shell("systemctl stop keepalived")
-        self.wait_served("n2")
-
-    def request(self, path):
-        with self.cluster.net.hosts[network.CLIENT].ns.inside():
-            connection = socket.create_connection((VIP, 80), 2)
-        connection.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
-        return connection
-
-    def server(self):
-        """Returns the name of the host that serves the client, or "" if none does."""
-        with contextlib.suppress(OSError), self.request("/") as connection:
-            return connection.makefile().read().rpartition("\n")[2]
-        return ""
-
-    def wait_served(self, name):
-        self.cluster.wait_until(lambda: self.server() == name, f"{name} serves the client", 30)
 
 
 @pytest.fixture
 def make_hosts(make_cluster):
-    if reason := systemd.missing() or (not shutil.which("nginx") and "nginx is not installed"):
+    if reason := switch_hosts.missing():
         pytest.skip(reason)
-    return lambda count=2: Hosts(make_cluster(count))
+    return lambda count=2: switch_hosts.Hosts(make_cluster(count))
 
 
 def take_calls(host):
@@ -165,10 +68,6 @@ def test_a_service_that_dies_slowly_with_keepalived_is_started_again(make_hosts,
     hosts.each("vipgossip migrate finish")
     hosts.wait_served("n1")
     assert take_calls(hosts.master) == ["master"]
-
-
-def drop_in(unit, text):
-    return {f"{UNITS}/{unit}.d/tie.conf": f"[Unit]\n{text}\n"}
 
 
 # The files of each tie. app.service runs, and would stop with keepalived.
@@ -278,6 +177,128 @@ def test_a_keepalived_outside_its_unit_is_refused_and_the_remedy_works(make_host
     hosts.each("vipgossip migrate finish")
     hosts.wait_served("n1")
     hosts.master.shell("vipgossip drain")
+    hosts.wait_served("n2")
+
+
+# How lb.service starts keepalived after nginx.
+@pytest.mark.parametrize("line", ("exec keepalived -n", "keepalived -n"))
+def test_the_remedy_first_saves_a_service_that_starts_with_keepalived(make_hosts, line):
+    hosts = make_hosts(1)
+    host = hosts.master
+    host.put("/opt/start", f"#!/bin/sh\npgrep -x nginx || nginx\n{line}\n", 0o755)
+    host.put(f"{UNITS}/lb.service", f"[Service]\nExecStart=/opt/start\n{ENABLED}")
+    hosts.start("nopreempt", "systemctl enable --now lb")
+    first, remedy = re.search(r"(?s)(.*)un '((?:kill|systemctl) .*?)'",
+                              host.shell(PREPARE, (1,))).groups()
+    assert "move your service to a unit of its own" in first
+    host.shell("sed -i /nginx/d /opt/start && pkill -x nginx && sleep 1 && "
+               f"systemctl enable --now nginx && {remedy}")
+    hosts.cluster.wait_until(lambda: not host.runs("lb"), "keepalived has stopped")
+    host.shell(PREPARE)
+    hosts.wait_served("n1")
+
+
+GENERATOR = """#!/bin/sh
+for source in /etc/sources/*; do
+    unit=$(basename $source).service
+    { printf '[Unit]\\nSourcePath=%s\\n' $source; cat $source; } >$1/$unit
+    grep -q WantedBy $source || continue
+    mkdir -p $1/multi-user.target.wants && ln -s ../$unit $1/multi-user.target.wants
+done
+"""
+KEEPALIVED_UNIT = f"[Service]\nExecStart=/usr/sbin/keepalived -n\n{ENABLED}"
+
+
+def make_generated(make_hosts, name, text):
+    """Returns one host on which a generator writes that unit, as Podman's Quadlet would."""
+    hosts = make_hosts(1)
+    hosts.put("/etc/systemd/system-generators/sources", GENERATOR, 0o755)
+    hosts.put(f"/etc/sources/{name}", text)
+    return hosts, hosts.master
+
+
+def test_the_remedy_for_a_generated_service_outlasts_a_reload(make_hosts):
+    hosts, host = make_generated(make_hosts, "app", f"Requires=keepalived.service\n{SLEEPER}")
+    hosts.start(command="systemctl enable --now keepalived; systemctl start app")
+    follow_remedy(host, host.shell(PREPARE, (1,)))
+    host.shell(PREPARE + " && systemctl stop keepalived")
+    assert host.runs("app")
+
+
+@pytest.mark.parametrize("name, code", (("ha", 1), ("keepalived", 0)))
+def test_a_generated_keepalived_stays_off_after_the_remedy(make_hosts, name, code):
+    hosts, host = make_generated(make_hosts, name, KEEPALIVED_UNIT)
+    hosts.start(command=f"systemctl enable nginx; systemctl start {name}")
+    source, command = re.search(r"the \[Install\] section from (\S+), and run '(.*?)'",
+                                host.shell(PREPARE, (code,))).groups()
+    host.shell(f"sed -i '/Install/,$d' {source} && {command}")
+    assert "warning" not in host.shell(PREPARE)
+    host.cut_power()
+    host.power_on()
+    hosts.wait_served("n1")
+    assert not host.runs(name)
+
+
+SNAP = "snap.keepalived.daemon"
+
+
+def install_snap(hosts):
+    """Gives keepalived the names that it has in its snap."""
+    hosts.each("install -D /usr/sbin/keepalived /snap/keepalived-519")
+    hosts.put(f"{UNITS}/{SNAP}.service", "[Unit]\nAfter=nginx.service\n[Service]\nType=forking\n"
+              f"ExecStart=/snap/keepalived-519\n{ENABLED}")
+
+
+def test_the_snap_is_migrated_and_rolled_back(make_hosts):
+    hosts = make_hosts()
+    install_snap(hosts)
+    hosts.each("rm /lib/systemd/system/keepalived.service")
+    hosts.start(NOTIFY, f"systemctl enable --now {SNAP}")
+    assert "keepalived is running" in hosts.master.doctor("rivals")["detail"]
+    said = hosts.migrate()
+    assert "waits at boot for nginx.service" in said and "warning" not in said
+    assert hosts.each(f"pgrep keepalived; systemctl is-enabled {SNAP}; true") == ["disabled\n"] * 2
+    hosts.roll_back()
+    hosts.wait_served("n1")
+    hosts.master.shell(f"systemctl stop {SNAP}")
+    hosts.wait_served("n2")
+
+
+@pytest.mark.parametrize("unit", ("systemctl enable keepalived", "systemctl start keepalived"),
+                         ids=("enabled", "active"))
+def test_the_snap_beside_another_unit_is_refused_and_the_remedy_works(make_hosts, unit):
+    hosts = make_hosts()
+    install_snap(hosts)
+    hosts.put(f"{UNITS}/keepalived.service", SLEEPER + ENABLED)
+    hosts.start(command=f"{unit}; systemctl enable --now {SNAP}")
+    for host in hosts.backup, hosts.master:
+        said = host.call("sh", "-c", f"{PREPARE} && vipgossip migrate finish", seconds=120).stdout
+        assert "has stopped" not in said and hosts.server() == "n1"
+        host.shell(re.search(r"Run '(systemctl disable .*?)'", said)[1])
+        host.shell(PREPARE)
+    hosts.each("vipgossip migrate finish")
+    hosts.wait_served("n1")
+    hosts.master.cut_power()
+    hosts.wait_served("n2")
+
+
+@pytest.mark.parametrize("has_finished", (False, True), ids=("prepared", "finished"))
+def test_a_backup_that_reboots_during_the_migration_takes_over_later(make_hosts, has_finished):
+    hosts = make_hosts()
+    hosts.start(command="systemctl enable --now keepalived nginx")
+    hosts.each(PREPARE)
+    if has_finished:
+        hosts.backup.shell("vipgossip migrate finish")
+    hosts.backup.cut_power()
+    hosts.backup.power_on()
+    hosts.cluster.wait_until(lambda: not hosts.backup.facts().get("starting", True), "n2 is back")
+    if not has_finished:
+        hosts.backup.shell("vipgossip migrate finish")
+    hosts.master.shell("vipgossip migrate finish")
+    hosts.cluster.wait_until(lambda: not any(hosts.each(f"find {UNITS} -name '*-migrate.*'")),
+                             "the watchers have deleted their units")
+    assert hosts.server() == "n1"
+    hosts.master.cut_power()
     hosts.wait_served("n2")
 
 

@@ -13,6 +13,7 @@ class ServerHost(systemd.Machine):
     def __init__(self, net: network.Network, name: str) -> None:
         super().__init__(net.hosts[name])
         self.net = net
+        self.last_unit = "vg.target"  # boot() waits until this unit runs
         self.put("/etc/hostname", f"{name}\n")
         self.put(f"{UNITS}/vg.target", systemd.TARGET.format("multi-user.target dbus.service"))
         # That target would also start this machine's init scripts and logins.
@@ -40,7 +41,7 @@ class ServerHost(systemd.Machine):
         return self.run("is-active", unit).strip() == "active"
 
     def is_started(self) -> bool:
-        return self.runs("vg.target")
+        return self.runs(self.last_unit)
 
     def cut_power(self) -> None:
         """The host sends nothing more, not even a reset, and its kernel forgets the addresses."""
@@ -49,7 +50,8 @@ class ServerHost(systemd.Machine):
         self.host.ns.ip("addr flush dev eth0 scope global", "neigh flush all")
         self.host.ns.run("nft", "flush", "ruleset")
 
-    def power_on(self) -> None:
+    def power_on(self, until: str = "vg.target") -> None:
+        self.last_unit = until
         self.host.add_address(f"{self.host.v4}/16")
         self.host.add_address(f"{self.host.v6}/64")
         self.net.heal()

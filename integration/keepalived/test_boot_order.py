@@ -1,0 +1,185 @@
+# SPDX-License-Identifier: MIT
+"""On a migrated host, vipgossipd has keepalived's place in the boot. `migrate` sets that up, and so
+does the block in docs/UPGRADE.md for a host that an earlier release has migrated."""
+import re
+
+import pytest
+
+from lab import pages, server_host, switch_hosts
+from lab.switch_hosts import CONF, INSTANCE, NOTIFY, PREPARE, SLEEPER, drop_in
+
+pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
+
+UNITS = server_host.UNITS
+ORDER = f"{UNITS}/vipgossip-boot-order.service"
+OURS = "/etc/vipgossip/vipgossip.conf"
+START = "systemctl enable --now keepalived nginx"
+ENABLED = "[Install]\nWantedBy=multi-user.target\n"
+# A unit that keeps starting for as long as the file /etc/closed exists.
+GATE = ("[Service]\nType=oneshot\nRemainAfterExit=yes\n"
+        "ExecStart=/bin/sh -c 'while [ -e /etc/closed ]; do sleep 0.1; done'\n")
+WRITERS = ("migrate", "block")
+
+
+@pytest.fixture
+def make_hosts(make_cluster):
+    if reason := switch_hosts.missing():
+        pytest.skip(reason)
+    return lambda count=2: switch_hosts.Hosts(make_cluster(count))
+
+
+def paste_block(host):
+    return host.shell(pages.block("docs/UPGRADE.md", "sh -e <<"))
+
+
+def forget_order(host):
+    """Leaves the host as an earlier release has migrated it."""
+    host.shell(f"systemctl disable vipgossip-boot-order && rm {ORDER} && systemctl daemon-reload")
+
+
+def migrate(hosts, writer, files, enabled=""):
+    for path, text in files.items():
+        hosts.put(path, text)
+    hosts.start(command=f"{START} {enabled}")
+    hosts.migrate()
+    if writer == "block":
+        forget_order(hosts.master)
+        paste_block(hosts.master)
+
+
+def boot_until_the_gate(host):
+    host.shell("touch /etc/closed")
+    host.cut_power()
+    host.power_on(until="nginx")
+
+
+def assert_waits_for_the_gate(hosts):
+    host = hosts.master
+    # vipgossipd is ordered after these two, so without the gate it would have started by then.
+    hosts.cluster.wait_until(lambda: host.runs("basic.target") and host.runs("dbus"), "n1 is up")
+    line = host.doctor("daemon")
+    assert "as keepalived did" in line["detail"] and "status gate.service" in line["remedy"], line
+    assert host.show("ActiveState") == "inactive"
+
+
+def open_gate(hosts):
+    hosts.master.shell("rm /etc/closed")
+    hosts.wait_served("n1")
+
+
+@pytest.mark.parametrize("writer", WRITERS)
+def test_the_boot_waits_for_the_network_and_a_restart_does_not(make_hosts, writer):
+    hosts = make_hosts()
+    host = hosts.master
+    hosts.put(f"{UNITS}/nginx.service",
+              f"[Service]\nExecStart=/usr/sbin/nginx -g 'daemon off;'\n{ENABLED}")
+    migrate(hosts, writer, {f"{UNITS}/gate.service": f"[Unit]\nBefore=network-online.target\n{GATE}"
+                            "[Install]\nWantedBy=network-online.target\n"}, "gate")
+    boot_until_the_gate(host)
+    hosts.wait_served("n2")
+    assert_waits_for_the_gate(hosts)
+    assert "network-online.target" in host.doctor("daemon")["detail"]
+    open_gate(hosts)
+    host.shell("touch /etc/closed && systemctl --no-block restart gate network-online.target && "
+               "timeout 20 systemctl restart vipgossipd")
+    hosts.wait_served("n1")
+
+
+# Units that keepalived is ordered after. They neither block vipgossipd nor start because of it.
+ODD_UNITS = {
+    f"{UNITS}/failing.service": f"[Service]\nType=oneshot\nExecStart=/bin/false\n{ENABLED}",
+    f"{UNITS}/idle.service": SLEEPER,
+    f"{UNITS}/odd\\x2dname.service": SLEEPER,
+    f"{UNITS}/starter.service": f"[Unit]\nWants=keepalived.service\n{SLEEPER}",
+    f"{UNITS}/later.service": f"[Unit]\nAfter=vipgossipd.service\n{SLEEPER}{ENABLED}",
+}
+ODD_NAMES = "absent.service masked.service " + " ".join(path.split("/")[-1] for path in ODD_UNITS)
+
+
+@pytest.mark.parametrize("writer", WRITERS)
+@pytest.mark.parametrize("after", ("gate.service", "multi-user.target"))
+def test_odd_units_cause_no_cycle_and_only_wanted_ones_start(make_hosts, writer, after):
+    hosts = make_hosts()
+    host = hosts.master
+    host.shell("systemctl mask masked")
+    migrate(hosts, writer, {
+        **ODD_UNITS, f"{UNITS}/gate.service": GATE + ENABLED, f"{UNITS}/wanted.service": SLEEPER,
+        **drop_in("keepalived.service",
+                  f"After={after} wanted.service {ODD_NAMES}\n"
+                  "Wants=wanted.service starter.service absent.service masked.service")},
+            "gate later; systemctl enable failing")
+    assert "After=odd\\x2dname.service\n" in host.path(ORDER).read_text()
+    boot_until_the_gate(host)
+    assert_waits_for_the_gate(hosts)
+    open_gate(hosts)
+    assert [unit for unit in ("wanted", "later", "idle", "starter", "keepalived")
+            if host.runs(unit)] == ["wanted", "later"]
+    assert "ordering cycle" not in host.shell("journalctl -b")
+
+
+def list_units(host):
+    return host.shell(f"find {UNITS} -name '*vipgossip*' -printf '%p %T@\\n' | sort")
+
+
+def test_a_second_run_changes_nothing_and_a_rollback_leaves_nothing(make_hosts):
+    hosts = make_hosts()
+    hosts.start(NOTIFY, START)
+    before = [list_units(host) for host in hosts.all]
+    said = hosts.master.shell(PREPARE)
+    assert re.findall("Wrote.*", said) == [
+        f"Wrote {ORDER}: like keepalived, vipgossipd waits at boot for network-online.target."]
+    written = list_units(hosts.master)
+    assert "Wrote" not in hosts.master.shell(PREPARE) and list_units(hosts.master) == written
+    hosts.master.shell("vipgossip migrate back")
+    assert list_units(hosts.master) == before[0]
+    hosts.master.shell("systemctl enable keepalived")
+    hosts.migrate()
+    hosts.roll_back()
+    assert [list_units(host) for host in hosts.all] == before
+
+
+# What an instance has in keepalived.conf, the line that the host's configuration has so far, and
+# the delay that it must have afterwards.
+DELAYS = [
+    ("", "", "4s"),
+    ("advert_int 2", "", "8s"),
+    ("preempt_delay 10", "preempt_delay = 10s", "14s"),
+    ("", 'preempt_delay="2m" # for the copy', "2m"),
+    ("", "preempt_delay = 500ms", "4s"),
+    ("", "preempt_delay = never", "never"),
+    ("nopreempt", "preempt_delay = never", "never"),
+]
+
+
+def read_delays(host):
+    return re.findall(r'(?m)^ *preempt_delay *= *"?(\w+)', host.path(OURS).read_text())
+
+
+def test_the_block_raises_each_delay_to_the_wait_of_keepalived(make_hosts):
+    hosts = make_hosts(1)
+    host = hosts.master
+    host.put(CONF, "".join(
+        INSTANCE.format(priority=100, vip=f"10.77.0.{100 + number}", more=more)
+        .replace("web", f"v{number}").replace("id 51", f"id {51 + number}")
+        for number, (more, _, _) in enumerate(DELAYS)))
+    host.shell(f"vipgossip import >{OURS}; cp /root/cluster.key /etc/vipgossip", (0, 1))
+    lines = (line for _, line, _ in DELAYS)
+    earlier = re.sub(r"(?m)^ *preempt_delay.*", lambda _: next(lines), host.path(OURS).read_text())
+    host.put(OURS, earlier)
+    host.shell("systemctl enable --now vipgossipd && vipgossip drain", (0, 1))
+    pid = host.show("MainPID")
+    paste_block(host)
+    assert read_delays(host) == [delay for _, _, delay in DELAYS]
+    assert host.show("MainPID") == pid and "drained" in host.shell("vipgossip status", (0, 1, 2))
+    assert host.doctor("agreement")["result"] == "ok"
+    written = list_units(host), host.path(OURS).stat().st_mtime_ns
+    paste_block(host)
+    assert (list_units(host), host.path(OURS).stat().st_mtime_ns) == written
+
+    forget_order(host)
+    host.put(OURS, earlier)
+    host.shell("rm -r /lib/systemd/system/keepalived.service /etc/keepalived; "
+               "systemctl daemon-reload")
+    paste_block(host)
+    assert read_delays(host) == ["4s", "4s", "10s", "2m", "4s", "never", "never"]
+    assert "After=network-online.target\nWants=network-online.target" in host.path(ORDER).read_text()

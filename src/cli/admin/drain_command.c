@@ -10,6 +10,7 @@
 #include "ipc/control.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
+#include "status/peer.h"
 #include "status/pool.h"
 
 #include <inttypes.h>
@@ -19,6 +20,10 @@
 /* Saving the drain writes one small file. If that takes longer than this, the disk is hung. */
 #define SAVE_WAIT_MS 5000
 #define SLOW_POLL_MS 500 /* poll interval while waiting for connections to end */
+
+/* Whether a peer takes over depends on how it reacts to the drain, which this node cannot foresee.
+ * The report waits this long for the VIPs to move. */
+#define REACTION_WAIT_MS 1000
 
 /* If the new holder does not report the cloud provider's move, a ping may confirm it. This is how
  * long to wait for that. */
@@ -48,11 +53,15 @@ static bool is_selected(const struct operation *operation, const struct snapshot
            !pool_lacks_container(vip) && !snapshot_is_free(vip);
 }
 
+static bool has_other_holder(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    return vip->holder != NULL && !snapshot_equals(facts->node, vip->holder);
+}
+
 /* Returns true if another node holds the VIP, and this node has removed its addresses. */
 static bool is_elsewhere(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
-    return vip->holder != NULL && !snapshot_equals(facts->node, vip->holder) &&
-           vip->state == VIP_IS_STANDBY && !vip->in_kernel;
+    return has_other_holder(facts, vip) && vip->state == VIP_IS_STANDBY && !vip->in_kernel;
 }
 
 /* In a cloud, clients reach the new holder only once the provider has moved the addresses. */
@@ -125,9 +134,111 @@ static void print_unmoved(const struct snapshot_vip *vip, FILE *out)
                       vip->holder);
 }
 
-/* Prints one line about the VIP, such as "ingress: held by swarm-2". */
-static void print_vip(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
+static bool peers_had_time(const struct operation *operation)
 {
+    return clock_now_ms() - operation->begin_ms >= REACTION_WAIT_MS;
+}
+
+/* Returns the node that this one elects, or NULL. Older daemons do not report it, and an election
+ * that was published before the drain does not count. */
+static const char *find_elected(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    const struct snapshot_node *self = snapshot_self(facts);
+
+    return peer_is_drained(self, vip->name) ? snapshot_entry(&self->elects, vip->name).text : NULL;
+}
+
+/* Returns true if this node keeps the VIP however its peers react to the drain. */
+static bool is_last_resort(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    EACH_NODE (node, facts)
+        if (!node->self && peer_is_live(node) && peer_is_candidate(node, vip) &&
+            !peer_is_drained(node, vip->name))
+            return false;
+    return snapshot_equals(find_elected(facts, vip), facts->node);
+}
+
+/* Returns true if no move of the VIP is under way or to be expected. */
+static bool is_settled(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    if (vip->holder == NULL)
+        return vip->next == NULL;
+    return has_other_holder(facts, vip) || is_last_resort(facts, vip);
+}
+
+/* Returns true if a node is due to take the VIP from this one. `next` is only the node that would
+ * take over if this one failed, so the election decides. The election does not show that a VIP will
+ * follow its group. */
+static bool has_successor(const struct snapshot *facts, const struct snapshot_vip *vip)
+{
+    const char *elected = find_elected(facts, vip);
+
+    if (elected != NULL && vip->group == NULL)
+        return vip->next != NULL && !snapshot_equals(elected, facts->node);
+    return vip->next != NULL && !peer_is_drained(snapshot_node(facts, vip->next), vip->name);
+}
+
+static const char *describe_obstacle(const struct snapshot_node *node, const char *vip)
+{
+    if (peer_state(node) == PEER_LEFT)
+        return "has shut down";
+    if (!peer_is_live(node))
+        return "does not reply";
+    if (peer_is_drained(node, vip))
+        return "is drained";
+    return peer_is_unhealthy(node, vip) ? "is not healthy" : "is not ready to hold it";
+}
+
+/* Says why no other node takes over. The daemon's verdict knows the most causes, but it may be
+ * about something else: this node's own health, or a lack of spare votes, which prevents only a
+ * failover. */
+static void print_obstacles(const struct snapshot *facts, const struct snapshot_vip *vip, FILE *out)
+{
+    unsigned count = 0;
+
+    if (snapshot_equals(vip->verdict, "unprotected") && vip->verdict_reason != NULL &&
+        !snapshot_equals(vip->verdict_cause, "no_quorum")) {
+        (void)fputs(vip->verdict_reason, out);
+        return;
+    }
+    EACH_NODE (node, facts)
+        if (!node->self && peer_is_candidate(node, vip))
+            (void)fprintf(out, "%s%s %s", count++ > 0 ? "; " : "", node->name,
+                          describe_obstacle(node, vip->name));
+    if (count == 0)
+        (void)fputs("there is no other node to hold it", out);
+}
+
+/* Prints the line of a VIP whose holder is still this node. Only a move that has begun is
+ * announced. */
+static void print_still_here(const struct operation *operation, const struct snapshot *facts,
+                             const struct snapshot_vip *vip)
+{
+    FILE *out = operation->invocation->streams.out;
+
+    (void)fprintf(out, "%s: ", vip->name);
+    if (vip->state == VIP_IS_RELEASING && vip->next != NULL) {
+        (void)fprintf(out, "still here, moving to %s\n", vip->next);
+        return;
+    }
+    if (vip->state == VIP_IS_RELEASING) {
+        (void)fputs("being released, although no other node can take over", out);
+    } else if (has_successor(facts, vip)) {
+        (void)fprintf(out, "still here, because %s has not taken over yet", vip->next);
+    } else if (!is_last_resort(facts, vip) && !peers_had_time(operation)) {
+        (void)fputs("still here", out);
+    } else {
+        (void)fputs("stays here until another node can take over: ", out);
+        print_obstacles(facts, vip, out);
+    }
+    (void)fputs("; see 'vipgossip status'\n", out);
+}
+
+/* Prints one line about the VIP, such as "ingress: held by swarm-2". */
+static void print_vip(const struct operation *operation, const struct snapshot *facts,
+                      const struct snapshot_vip *vip)
+{
+    FILE *out = operation->invocation->streams.out;
     const char *name = vip->name;
     const char *holder = vip->holder;
 
@@ -145,15 +256,41 @@ static void print_vip(const struct snapshot *facts, const struct snapshot_vip *v
     else if (is_elsewhere(facts, vip) && vip->kept_connections.counting)
         (void)fprintf(out, "%s: held by %s; still counting its connections on this node\n", name,
                       holder);
-    else if (is_elsewhere(facts, vip))
-        (void)fprintf(out, "%s: held by %s\n", name, holder);
+    else if (has_other_holder(facts, vip))
+        (void)fprintf(out, "%s: held by %s%s\n", name, holder,
+                      vip->in_kernel ? ", but this node still has its addresses too" : "");
     else if (holder == NULL)
         (void)fprintf(out, "%s: no holder at the moment; see 'vipgossip status'\n", name);
-    else if (vip->next != NULL)
-        (void)fprintf(out, "%s: still here, moving to %s\n", name, vip->next);
     else
-        (void)fprintf(
-            out, "%s: stays here until another node can take over; see 'vipgossip status'\n", name);
+        print_still_here(operation, facts, vip);
+}
+
+/* Waits briefly for the peers to react to the drain. Returns a newer snapshot, or NULL. The drain
+ * has succeeded by now, so it is no error if the daemon stops meanwhile. */
+static struct snapshot *await_peers(const struct operation *operation, const struct snapshot *facts)
+{
+    struct snapshot *latest = NULL;
+
+    while (!peers_had_time(operation) &&
+           !operation_every_vip(operation, latest != NULL ? latest : facts, is_settled)) {
+        struct client_error error = {CLIENT_CLOSED};
+
+        query_pause_ms(QUERY_POLL_MS);
+        struct snapshot *newer = snapshot_fetch(operation->invocation->socket, &error);
+
+        if (newer == NULL)
+            break;
+        snapshot_free(latest);
+        latest = newer;
+    }
+    return latest;
+}
+
+static void print_vips(const struct operation *operation, const struct snapshot *facts)
+{
+    EACH_VIP (vip, facts)
+        if (is_selected(operation, vip))
+            print_vip(operation, facts, vip);
 }
 
 static void print_state(const struct operation *operation, const struct snapshot *facts)
@@ -166,9 +303,12 @@ static void print_state(const struct operation *operation, const struct snapshot
                   vip != NULL ? vip : "");
     if (operation->undoes)
         return;
-    EACH_VIP (item, facts)
-        if (is_selected(operation, item))
-            print_vip(facts, item, out);
+    /* With --wait, the lines must show the facts that decide the exit code. */
+    struct snapshot *later =
+        operation->invocation->wait_ms < 0 ? await_peers(operation, facts) : NULL;
+
+    print_vips(operation, later != NULL ? later : facts);
+    snapshot_free(later);
 }
 
 static json_t *vip_to_json(const struct snapshot_vip *vip)

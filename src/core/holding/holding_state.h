@@ -86,6 +86,7 @@ struct arbiter {
     struct mono unheld_since; /* MONO_NEVER while held */
     struct mono vacant_since; /* MONO_NEVER while held or claimed */
     struct mono ready_at;     /* when preempt_delay ends */
+    bool had_results;         /* all of the VIP's checks have had results at some time */
     struct mono tests_began;  /* start of the tests before a claim; 0: none are running */
     uint8_t claim_rounds;
     struct mono claim_next;

@@ -9,6 +9,7 @@
 #include "base/timing.h"
 #include "detection/suspicion.h"
 #include "election/election.h"
+#include "election/group.h"
 #include "health/tenancy.h"
 #include "holding/vip.h"
 #include "membership/incarnation.h"
@@ -415,8 +416,22 @@ static void greet(struct core *core, bool timer)
         greeting->nodes = 0;
 }
 
+/* A slow check must not use up preempt_delay. This happens once for each VIP, so a check that a
+ * later reload adds or edits does not restart the delay [SPEC R53]. */
+static void start_delays_at_first_results(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        struct arbiter *arbiter = &core->arbiters[vip];
+        if (!arbiter->had_results && !group_fitness(core, vip).is_pending) {
+            arbiter->had_results = true;
+            vip_start_delay(core, vip);
+        }
+    }
+}
+
 void start_step(struct core *core, bool timer)
 {
+    start_delays_at_first_results(core);
     switch (core->phase) {
     case PHASE_HELLO:
         step_hello(core, timer);

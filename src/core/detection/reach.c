@@ -12,6 +12,7 @@
 #include "base/timing.h"
 #include "election/election.h"
 #include "election/group.h"
+#include "health/tenancy.h"
 #include "membership/members.h"
 
 /* The time between rounds: while all peers reply, while a result stands, and otherwise. */
@@ -328,11 +329,12 @@ bool reach_is_untested(const struct core *core, uint8_t vip, uint8_t node)
 }
 
 /* Returns true if a peer that reaches all links of the VIP's group would serve the VIP. Without
- * such a peer, this node stays eligible, because some clients may still reach it. */
+ * such a peer, this node stays eligible, because some clients may still reach it [SPEC R51]. */
 static bool has_replacement(const struct core *core, uint8_t vip)
 {
     const uint64_t cut_off = nodes_with(core, group_vips(core, vip), CONTACT_CUT_OFF);
-    return group_replacement(core, vip, cut_off) != NODE_NONE;
+    const uint8_t node = group_replacement(core, vip, cut_off);
+    return node != NODE_NONE && !tenancy_blocks(core, vip, node);
 }
 
 void reach_judge(struct core *core)

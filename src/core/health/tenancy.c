@@ -169,6 +169,14 @@ bool tenancy_competes(const struct record_vip *entry, uint32_t owner)
     return entry->service != ID_NONE && owner != ID_NONE && entry->service != owner;
 }
 
+bool tenancy_blocks(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const uint32_t incumbent = core->tenancies[vip].incumbent;
+    const struct record_vip *entry = peer_entry(core, node, vip);
+    return entry != NULL && !is_incumbent(entry) && tenancy_competes(entry, incumbent) &&
+           has_tenant(core, vip, incumbent);
+}
+
 void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *entry)
 {
     const struct tenancy *tenancy = &core->tenancies[vip];

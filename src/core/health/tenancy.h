@@ -19,6 +19,9 @@ void tenancy_compose(const struct core *core, uint8_t vip, struct record_vip *en
 uint32_t tenancy_owner(const struct core *core, uint8_t vip, uint64_t excluded);
 /* Does the entry name a service other than `owner`? */
 bool tenancy_competes(const struct record_vip *entry, uint32_t owner);
+/* Does the peer's service wait for the address, while the incumbent is a tenant of this node? The
+ * peer then cannot take the address, even if this node is not ready [SPEC R132]. */
+bool tenancy_blocks(const struct core *core, uint8_t vip, uint8_t node);
 /* Is this a pool address for which this node has no ready container to serve? */
 bool tenancy_lacks_container(const struct core *core, uint8_t vip);
 /* Is this a pool address whose container here serves, but is starting or unhealthy? */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Whole clusters whose heartbeats have a path besides the VIP's link [SPEC R41]. */
+#include "cluster_pools.h"
 #include "core_steer.h"
 
 enum {
@@ -311,6 +312,31 @@ static void test_a_node_stands_back_for_a_drained_one_that_is_as_healthy(void **
     }
 }
 
+/* A node whose service waits cannot take a pool address from the incumbent on A [SPEC R132]. */
+static void test_a_node_stands_back_only_for_a_peer_with_the_incumbent_service(void **state)
+{
+    (void)state;
+    static const struct {
+        uint32_t service_on_b;
+        uint32_t service_on_c;
+        uint8_t holder;
+    } cases[] = {{1, 2, B}, {2, 1, C}, {2, 2, A}, {2, 3, A}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct cluster_config config = two_paths(1);
+        config.pooled = 1;
+        struct cluster *cluster = start(&config);
+        cluster_set_container(cluster, A, 0, 1, CONTAINER_HEALTHY);
+        settle(cluster);
+        cluster_set_container(cluster, B, 0, cases[i].service_on_b, CONTAINER_HEALTHY);
+        cluster_set_container(cluster, C, 0, cases[i].service_on_c, CONTAINER_HEALTHY);
+        settle(cluster);
+        cluster_mark(cluster);
+        block(cluster, A, true, MS(20000));
+        expect(cluster, cases[i].holder, cases[i].holder == A ? 0 : 1);
+        cluster_free(cluster);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -328,6 +354,7 @@ int main(void)
         cmocka_unit_test(test_a_sole_holder_announces_again_when_a_standby_reaches_it_again),
         cmocka_unit_test(test_a_healthy_node_does_not_stand_back_for_one_whose_check_fails),
         cmocka_unit_test(test_a_node_stands_back_for_a_drained_one_that_is_as_healthy),
+        cmocka_unit_test(test_a_node_stands_back_only_for_a_peer_with_the_incumbent_service),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -238,6 +238,8 @@ void cluster_check(struct cluster *cluster, uint8_t node, bool passed);
 void cluster_check_service(struct cluster *cluster, uint8_t node, uint8_t vip, bool passed);
 /* From now on, the checks of a node that starts have no result until it is given one. */
 void cluster_withhold_checks(struct cluster *cluster, bool withholds);
+/* Reports the successes that otherwise follow each start at once. */
+void cluster_pass_checks(struct cluster *cluster, uint8_t node);
 /* The checker of that node reports its tenants: VIPS_MAX entries, by the node's own slots. */
 void cluster_tenants(struct cluster *cluster, uint8_t node, const struct tenants *vips);
 /* Every kernel takes up to that much longer for an address, from now on. */

@@ -157,8 +157,7 @@ static void recall(struct cluster *cluster, uint8_t node)
     }
 }
 
-/* These checks pass at every start. */
-static void pass_checks(struct cluster *cluster, uint8_t node)
+void cluster_pass_checks(struct cluster *cluster, uint8_t node)
 {
     for (uint8_t vip = 0; cluster->config.has_services && vip < cluster->config.vip_count; vip++) {
         for (unsigned i = 0; i < CLUSTER_SERVICE_RUNS; i++) {
@@ -223,7 +222,7 @@ void cluster_start(struct cluster *cluster, uint8_t node)
     }
     recall(cluster, node);
     if (!cluster->withholds_checks) {
-        pass_checks(cluster, node);
+        cluster_pass_checks(cluster, node);
     }
     cluster_survey_containers(cluster, node);
 }

@@ -158,9 +158,11 @@ void swarm_draw_features(struct swarm *swarm, bool is_open, struct cluster_confi
             chance(swarm, 70) ? UINT64_MAX : UINT64_C(1) << draw(swarm, config->node_count);
         swarm->features.drawn |= FLAG(FILTER);
     }
-    swarm->features.drawn |= FLAG(UNSEEN_CLAIM) | FLAG(SILENT_HOLDER) |
-                             (swarm->is_small ? FLAG(SMALL) : 0) |
-                             (config->keep_connections_ns != 0 ? FLAG(DRAIN) : 0);
+    const bool has_delay =
+        config->preempt_delay_ns != 0 && config->preempt_delay_ns != DELAY_NEVER_NS;
+    swarm->features.drawn |=
+        FLAG(UNSEEN_CLAIM) | FLAG(SILENT_HOLDER) | (has_delay ? FLAG(SLOW_CHECKS) : 0) |
+        (swarm->is_small ? FLAG(SMALL) : 0) | (config->keep_connections_ns != 0 ? FLAG(DRAIN) : 0);
     swarm->random = random;
 }
 

@@ -27,6 +27,7 @@
     X(UNSEEN_CLAIM, "scene/unseen-claim")   /* a node that is cut off adds the address */ \
     X(SILENT_HOLDER, "scene/silent-holder") /* such a scene is played */                  \
     X(LASTING_FAULT, "scene/lasting-fault") /* likewise */                                \
+    X(SLOW_CHECKS, "scene/slow-checks")     /* likewise */                                \
     X(PAUSE, "pause_tolerance")             /* a holder pauses in a calm cluster */       \
     X(RELEASE_1_2, "release/1.2.0")         /* it holds a VIP beside a current node */    \
     X(RELEASE_1_1, "release/1.1.0")         /* likewise */                                \

@@ -272,13 +272,14 @@ static void follow_successors(struct judge *judge, uint8_t node)
     }
 }
 
-/* Checks that a node does not preempt a healthy holder before preempt_delay has expired. */
+/* Checks that a node does not preempt a healthy holder before preempt_delay has expired. The delay
+ * begins no sooner than the first results of its checks. */
 static void judge_preempt_delay(struct judge *judge, uint8_t node, const struct change *change)
 {
+    const uint64_t began_ns = shortest(judge->nodes[node].checked_ns, now_of(judge));
     if (change->to == VIP_CLAIMING && change->reason == REASON_PREFERRED &&
         (judge->vips[change->vip].takers & BIT(node)) == 0 &&
-        since(judge, judge->nodes[node].started_ns) <
-            judge->preempt_delay_ns / 100 * (judge->slewed ? 90 : 98)) {
+        since(judge, began_ns) < judge->preempt_delay_ns / 100 * (judge->slewed ? 90 : 98)) {
         judge_break(judge, RULE_DELAY, node, change->vip);
     }
 }
@@ -449,7 +450,7 @@ void judge_stops(struct judge *judge, uint8_t node)
 void judge_starts(struct judge *judge, uint8_t node)
 {
     struct judge_node *state = &judge->nodes[node];
-    state->started_ns = state->abstains_since_ns = now_of(judge);
+    state->started_ns = state->checked_ns = state->abstains_since_ns = now_of(judge);
     state->in_order = false;
     state->healthy = true;
     state->drained = false;

@@ -98,6 +98,7 @@ struct judge_node {
     uint64_t links_down;            /* bitmask of VIP links, plus bit VIPS_MAX for the heartbeats */
     uint64_t relinked_ns[VIPS_MAX]; /* when the VIP's or heartbeat link returned; 0: never */
     uint64_t started_ns;
+    uint64_t checked_ns;        /* when its checks had their first results; UINT64_MAX: not yet */
     uint64_t abstains_since_ns; /* its start, plus the time suspended while it abstained */
     uint64_t stalled_until_ns;
     uint64_t suspended_until_ns;
@@ -321,6 +322,8 @@ void judge_foreign(struct judge *judge, uint8_t node, uint8_t vip);
 /* Notes that a path delays its datagrams for `span_ns`. */
 void judge_holds_back(struct judge *judge, uint64_t span_ns);
 void judge_check(struct judge *judge, uint8_t node, bool passed);
+/* Notes that the checks of a node that has started have no results yet, or have now passed. */
+void judge_first_results(struct judge *judge, uint8_t node, bool have_come);
 void judge_container(struct judge *judge, uint8_t vip);
 void judge_refuses(struct judge *judge, uint8_t node);
 void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drained);

@@ -451,6 +451,13 @@ void judge_check(struct judge *judge, uint8_t node, bool passed)
     judge_fault(judge);
 }
 
+void judge_first_results(struct judge *judge, uint8_t node, bool have_come)
+{
+    judge->nodes[node].checked_ns = have_come ? now_of(judge) : NEVER;
+    judge->nodes[node].healthy = have_come;
+    judge_fault(judge);
+}
+
 void judge_container(struct judge *judge, uint8_t vip)
 {
     judge->vips[vip].knows_latest = false; /* a take ends if the address falls out of use */

@@ -106,7 +106,9 @@ bool oracle_prefers_other_service(const struct judge *judge, uint8_t node, uint8
 
 bool oracle_lacks_role(const struct judge *judge, uint8_t node, uint8_t vip)
 {
-    return (judge->nodes[node].check_fails && oracle_follows_role(judge, node, vip)) ||
+    /* An unknown check bars a node as a missing role does, even with fail_open [SPEC R56]. */
+    return judge->nodes[node].checked_ns == UINT64_MAX ||
+           (judge->nodes[node].check_fails && oracle_follows_role(judge, node, vip)) ||
            container_of(judge->cluster, node, vip) < CONTAINER_REFUSING;
 }
 

@@ -42,7 +42,7 @@ void swarm_configure(void *arg, uint8_t self, struct core_config *ret)
     if (judge->has_check) {
         ret->roles = judge->check_is_role ? 1 : 0;
         ret->check_count = 1;
-        ret->first_result_ns = NS_PER_S;
+        ret->first_result_ns = ret->first_result_ns != 0 ? ret->first_result_ns : NS_PER_S;
         ret->checks[0] = (struct core_check){.rise = 1,
                                              .fall = 1,
                                              .weight = judge->weight_of_check,

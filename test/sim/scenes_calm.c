@@ -33,11 +33,17 @@ static void calm_down(struct swarm *swarm)
     cluster_run(swarm->cluster, 1 + draw(swarm, judge_slow_ns(&swarm->judge)));
 }
 
+static bool allows_calm_scenes(const struct swarm *swarm)
+{
+    const bool is_costly = cluster_node_count(swarm->cluster) >= MANY_LEAST;
+    return !is_costly && swarm->judge.neighbour == RELEASE_THIS && !swarm->files.changes &&
+           !swarm->judge.slewed;
+}
+
 void swarm_calm_scenes(struct swarm *swarm)
 {
     const struct judge *judge = &swarm->judge;
-    const bool is_costly = cluster_node_count(swarm->cluster) >= MANY_LEAST;
-    if (is_costly || judge->neighbour != RELEASE_THIS || swarm->files.changes || judge->slewed) {
+    if (!allows_calm_scenes(swarm)) {
         return;
     }
     for (uint64_t left = 1 + draw(swarm, SCENES_MAX); left > 0 && judge->broken == RULE_NONE;
@@ -50,4 +56,39 @@ void swarm_calm_scenes(struct swarm *swarm)
         }
         play(swarm, holder, vip);
     }
+}
+
+/* The first results come within the delay or after it. */
+static void start_with_slow_checks(struct swarm *swarm, uint8_t node)
+{
+    struct judge *judge = &swarm->judge;
+    cluster_withhold_checks(swarm->cluster, true);
+    swarm_start(swarm, node);
+    judge_first_results(judge, node, false);
+    cluster_run(swarm->cluster, draw(swarm, 2 * judge->preempt_delay_ns));
+    journal_say(judge->journal, cluster_now(swarm->cluster), "%s: its checks have first results",
+                cluster_node_name(swarm->cluster, node));
+    judge_first_results(judge, node, true);
+    cluster_pass_checks(swarm->cluster, node);
+    cluster_withhold_checks(swarm->cluster, false);
+}
+
+void swarm_slow_checks(struct swarm *swarm)
+{
+    const struct judge *judge = &swarm->judge;
+    if (judge->preempt_delay_ns == 0 || judge->broken != RULE_NONE || !allows_calm_scenes(swarm)) {
+        return;
+    }
+    calm_down(swarm);
+    const uint8_t vip = (uint8_t)draw(swarm, cluster_vip_count(swarm->cluster));
+    const uint64_t holders = cluster_holders(swarm->cluster, vip);
+    if (holders == 0 || judge->broken != RULE_NONE) {
+        return;
+    }
+    const uint8_t holder = (uint8_t)__builtin_ctzll(holders);
+    swarm_die(swarm, holder);
+    swarm_converge(swarm);
+    start_with_slow_checks(swarm, holder);
+    swarm_converge(swarm);
+    swarm_exercise(swarm, FEATURE_SLOW_CHECKS);
 }

@@ -659,6 +659,7 @@ void swarm_run(const struct swarm_config *config, struct journal *journal, struc
             recover(swarm);
         }
     }
+    swarm_slow_checks(swarm);
     *ret = (struct swarm_result){.broken = swarm->judge.broken,
                                  .node = swarm->judge.broken_node,
                                  .vip = swarm->judge.broken_vip,

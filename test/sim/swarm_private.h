@@ -205,6 +205,8 @@ void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_silent_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_pause_scene(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_lasting_fault(struct swarm *swarm, uint8_t holder);
+/* Ends a run that has a preempt_delay: a holder dies, and returns with slow checks [SPEC R53]. */
+void swarm_slow_checks(struct swarm *swarm);
 /* Blocks or unblocks every port of the node. Its links keep their carrier. */
 void swarm_cut_off(struct swarm *swarm, uint8_t node, bool is_cut_off);
 

@@ -85,6 +85,25 @@ def test_preempt_delay_lets_the_holder_stay_for_so_long(make_cluster):
     cluster.assert_no_overlap(beyond_ms=5)
 
 
+@timing.sensitive()
+def test_preempt_delay_begins_with_the_first_result_of_a_slow_check(make_cluster):
+    cluster = make_cluster(2, vip={"web": {"preempt_delay": "2s"}})
+    node = cluster["n1"]
+    check = {"exec": ["/bin/sleep", "3"], "rise": 1, "interval": "10s", "timeout": "10s"}
+    node.write_config({**cluster.config, "check": {"slow": check}})
+    cluster.start("n2")
+    cluster.wait_holder("n2")
+    started_ns = time.monotonic_ns()
+    cluster.start("n1")
+    for reason in "check_pending", "preempt_delay":
+        cluster.wait_until(lambda code=reason: node.status() and node.vip()["stands_back"] == code,
+                           f"status gives {reason} as the reason")
+    cluster.wait_holder("n1")
+    taken_ns = cluster.watch.intervals(VIP)["n1"][0][0]
+    assert taken_ns - started_ns >= 5e9
+    cluster.assert_no_overlap(beyond_ms=5)
+
+
 def test_priority_of_a_vip_overrides_that_of_the_node(make_cluster):
     cluster = make_cluster(3, vip={"mail": {"address": ["10.77.0.101"],
                                             "node": {"n3": {"priority": 250}}}})

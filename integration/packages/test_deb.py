@@ -10,7 +10,7 @@ import subprocess
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import artifacts, config, network, roots, systemd
+from lab import artifacts, config, network, pages, roots, systemd
 
 pytestmark = pytest.mark.long
 # Beside the package's libraries. The hosts reach no mirror, so they need what is recommended too.
@@ -267,3 +267,13 @@ def test_remove_keeps_what_is_the_administrators_and_purge_leaves_nothing(three,
     assert names(three) == users
     assert not three.call("sh", "-c", "ls -d /run/vipgossip /run/systemd/*/vipgossip* "
                           "2>/dev/null || true").stdout
+
+
+def test_an_upgrade_keeps_the_boot_order_and_a_removal_deletes_it(three, packages):
+    install_and_start(three, packages[0])
+    done = three.call("sh", "-c", pages.block("docs/UPGRADE.md", "sh -e <<"))
+    assert done.returncode == 0, done.stdout
+    install(three, packages[1])
+    assert three.run("is-enabled", "vipgossip-boot-order").strip() == "enabled"
+    apt(three, "remove", "vipgossip")
+    assert not [path for path in files(three) if "vipgossip-boot-order" in path]

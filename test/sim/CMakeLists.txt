@@ -47,6 +47,9 @@ add_test(NAME sim_open COMMAND vipgossip-sim --open --runs 6 --hours 0.05 --chea
 # In this history, a suspect's rounds end seconds before it may be declared dead.
 add_test(NAME sim_early_rounds
   COMMAND vipgossip-sim --nodes 3 --seed 1798943716410 --runs 1 --hours 0.1 --cheap-signatures)
+# In this history, nodes that started at time 0 wait 2 s for members that have died.
+add_test(NAME sim_first_wait
+  COMMAND vipgossip-sim --open --seed 1799054634389 --runs 1 --hours 0.001 --cheap-signatures)
 add_test(NAME sim_usage
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/usage.py $<TARGET_FILE:vipgossip-sim>)
 vg_strict_only(sim_usage)

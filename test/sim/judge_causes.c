@@ -115,7 +115,9 @@ bool judge_may_be_in_fault(const struct judge *judge, uint8_t node, uint8_t vip)
 uint64_t judge_newcomer_ns(const struct judge *judge, uint8_t node)
 {
     const uint64_t apart_ns = longest(judge->indirect_until_ns, judge->copy_ended_ns);
-    return after(longest(down_until_ns(judge, node), apart_ns), judge_failover_ns(judge));
+    /* A node may start at time 0, which as the time of a cause would mean that there is none. */
+    const uint64_t started_ns = longest(down_until_ns(judge, node), 1);
+    return after(longest(started_ns, apart_ns), judge_failover_ns(judge));
 }
 
 uint64_t judge_discovering_ns(const struct judge *judge)

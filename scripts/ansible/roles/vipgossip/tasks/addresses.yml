@@ -41,7 +41,7 @@
 
     - name: Choose an address for each node
       ansible.builtin.command:
-        argv: ["{{ ansible_playbook_python }}", "{{ role_path }}/files/find_addresses.py"]
+        argv: ["{{ ansible_playbook_python }}", -I, "{{ role_path }}/files/find_addresses.py"]
         stdin: "{{ __vipgossip_request | to_json }}"
       vars:
         __vipgossip_request:

@@ -5,6 +5,7 @@
   ansible.builtin.command:
     argv:
       - "{{ ansible_playbook_python }}"
+      - -I
       - -c
       - "{{ __vipgossip_script }}"
       - "{{ __vipgossip_path }}"

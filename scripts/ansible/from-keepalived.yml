@@ -73,6 +73,12 @@
     __vipgossip_lacking: "{{ ansible_play_hosts | map('extract', hostvars, '__vipgossip_gathered')
       | select('failed') | list | length > 0 }}"
   tasks:
+    - name: Look at the other hosts' units
+      ansible.builtin.include_role:
+        name: vipgossip
+        tasks_from: switch_snapshot
+      when: __vipgossip_old_all | length > 0 and not __vipgossip_old_serves
+
     - name: Stop keepalived on the other hosts
       ansible.builtin.systemd:
         name: keepalived

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# Looks at a host before from-keepalived.yml stops anything. __vipgossip_recorded: what runs there.
+# Looks at a host before from-keepalived.yml stops anything. __vipgossip_recorded: what serves there.
 ---
 - name: Find the host's Python
   ansible.builtin.setup:

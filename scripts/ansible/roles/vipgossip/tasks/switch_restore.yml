@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-# Starts keepalived again, and with it the units that ran when switch_record.yml looked: systemd
-# stops a unit that requires keepalived, but does not start it again.
+# Starts keepalived again, and with it the units that the switch has stopped: systemd stops a unit
+# that requires keepalived, but does not start it again.
 ---
 # Otherwise notify_master could find a unit still running that vipgossipd has told to stop.
 - name: Wait for units that are stopping

@@ -11,6 +11,10 @@
   failed_when: false
   when: __vipgossip_old_serves and not ansible_check_mode
 
+- name: Look at the last master's units
+  ansible.builtin.include_tasks: switch_snapshot.yml
+  when: __vipgossip_old_serves
+
 - name: Stop and disable the last keepalived
   ansible.builtin.systemd:
     name: keepalived

@@ -72,5 +72,5 @@ __vipgossip_watcher: "{{ lookup('ansible.builtin.file', role_path ~ '/files/watc
 __vipgossip_watched:
   tool: "{{ __vipgossip_ask }}"
   addresses: "{{ __vipgossip_old_has }}"
-  own: "{{ __vipgossip_recorded.stdout | default('{}', true) | from_json }}"
+  own: "{{ __vipgossip_snapshot.stdout | default('{}', true) | from_json }}"
   seconds: "{{ [60, vipgossip_wait | int] | max }}"

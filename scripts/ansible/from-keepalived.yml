@@ -204,16 +204,19 @@
         - not __vipgossip_all_well
         - not __vipgossip_any_served
 
-    # One holder stays until the keepalived beside it is master, which then adds the address anew.
-    # Others start when it has done that, or one of them would have taken the address. No holder
-    # stays if the service is down: it could stop a `service` that notify_master has just started.
+    # One holder stops last. If it can, it stays until the keepalived beside it is master, which
+    # then adds the address again. The other keepalived start after that, or one of them would take
+    # the address. Beside a holder, keepalived may change its state many times a second. So the two
+    # never overlap if scripts, a `service` or a virtual MAC address follow a VIP, as in
+    # `vipgossip migrate back`. Nor do they if the service is down anyway.
     - name: Roll back
       when: not __vipgossip_all_well
       vars:
-        __vipgossip_stays: "{{ '' if __vipgossip_unserved | default([]) else ansible_play_hosts
-          | zip(ansible_play_hosts | map('extract', hostvars, '__vipgossip_has'))
-          | selectattr(1) | map('first') | first | default('') }}"
-        __vipgossip_holds: "{{ inventory_hostname == __vipgossip_stays }}"
+        __vipgossip_overlaps: "{{ __vipgossip_holds and __vipgossip_old_runs
+          and __vipgossip_unserved | default([]) | length == 0
+          and __vipgossip_notify.rc == 0 and __vipgossip_notify.stdout | length == 0
+          and vipgossip_vips | map('list') | flatten | intersect(['service', 'mac'])
+          | length == 0 }}"
         __vipgossip_enables: true
       block:
         - name: Find the holders
@@ -225,6 +228,12 @@
           ansible.builtin.set_fact:
             __vipgossip_has: "{{ __vipgossip_before.vips | default([])
               | selectattr('state', 'equalto', 'holding') | map(attribute='name') | list }}"
+
+        - name: Choose the holder that stops last
+          ansible.builtin.set_fact:
+            __vipgossip_holds: "{{ inventory_hostname == ansible_play_hosts
+              | zip(ansible_play_hosts | map('extract', hostvars, '__vipgossip_has'))
+              | selectattr(1) | map('first') | first | default('') }}"
 
         - name: Stop and disable vipgossipd on all hosts but one holder
           ansible.builtin.systemd:
@@ -238,12 +247,12 @@
             name: keepalived
             state: started
             enabled: true
-          when: __vipgossip_old_runs and __vipgossip_holds
+          when: __vipgossip_overlaps
 
         - name: Wait for keepalived to become master
           ansible.builtin.wait_for:
             timeout: 5
-          when: __vipgossip_old_runs and __vipgossip_holds
+          when: __vipgossip_overlaps
 
         - name: Stop and disable vipgossipd on the holder
           ansible.builtin.systemd:
@@ -262,7 +271,7 @@
           delay: 1
           changed_when: false
           failed_when: false
-          when: __vipgossip_old_runs and __vipgossip_holds
+          when: __vipgossip_overlaps
 
         - name: Restore the last master
           ansible.builtin.include_role:

@@ -292,9 +292,17 @@
               {{ 'runs again, but these units have not started: ' ~ __vipgossip_down | join(', ')
               if __vipgossip_down else 'serves again' }}.
               {{ __vipgossip_outage if __vipgossip_unserved | default([]) else __vipgossip_status }}
+              {{- __vipgossip_jobs if __vipgossip_finished else '' }}
           vars:
-            __vipgossip_down: "{{ (__vipgossip_restored.stdout | default('{}', true)
-              | from_json).down | default([]) }}"
+            __vipgossip_restores: "{{ ansible_play_hosts_all
+              | map('extract', hostvars, ['__vipgossip_restored', 'stdout'])
+              | map('default', '', true) | select | map('from_json') | list }}"
+            __vipgossip_down: "{{ __vipgossip_restores | map(attribute='down') | flatten | unique
+              | list }}"
+            __vipgossip_finished: "{{ __vipgossip_restores | map(attribute='finished') | flatten
+              | unique | list }}"
+            __vipgossip_jobs: " These units have ended by themselves, and were not started again:
+              {{ __vipgossip_finished | join(', ') }}."
             __vipgossip_outage: >-
               The switch left the service down
               ({{ __vipgossip_faults | default([]) | join('; ') or 'its VIP kept moving' }}). Look

@@ -5,6 +5,8 @@
 # and vipgossip serves within 100 ms. If the deployment fails, that keepalived keeps serving: run
 # this again, or start the others. All hosts roll back if the cluster is unhealthy afterwards, or
 # if a service that worked under keepalived is down. Notify scripts are not converted.
+# A host is lost if Ansible cannot reach it, or if a task has failed there. That alone causes no
+# rollback, because keepalived would then take a VIP that the lost host may still hold.
 ---
 - name: Find the keepalived masters
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
@@ -66,8 +68,11 @@
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
-  any_errors_fatal: true
   vars:
+    __vipgossip_lost: &lost "{{ ansible_play_hosts_all | reject('in', ansible_play_hosts) | list }}"
+    __vipgossip_way_back: &way_back >-
+      To go back to keepalived instead, run 'systemctl disable --now vipgossipd' on every host. Then
+      run 'systemctl enable --now keepalived' on each, and start any service that has stopped.
     __vipgossip_yields: "{{ __vipgossip_old_runs and not __vipgossip_old_serves
       and __vipgossip_old_all | length > 0 }}"
     __vipgossip_lacking: "{{ ansible_play_hosts | map('extract', hostvars, '__vipgossip_gathered')
@@ -83,7 +88,7 @@
       ansible.builtin.systemd:
         name: keepalived
         state: stopped
-      when: __vipgossip_yields
+      when: __vipgossip_yields and __vipgossip_lost | length == 0
 
     - name: Wait until the remaining master has every address
       ansible.builtin.command:
@@ -97,11 +102,32 @@
       ignore_errors: true
       when: __vipgossip_old_serves and not ansible_check_mode
 
+    # After an interrupted run, vipgossipd may be there to replace a lost master.
     - name: Restart keepalived on the other hosts if that failed
       ansible.builtin.include_role:
         name: vipgossip
         tasks_from: switch_restore
-      when: __vipgossip_lacking and __vipgossip_yields
+      when:
+        - __vipgossip_yields
+        - __vipgossip_lacking or (__vipgossip_lost | length > 0 and not __vipgossip_before)
+
+    - name: Report a lost host
+      ansible.builtin.fail:
+        msg: >-
+          Ansible cannot reach {{ __vipgossip_lost | join(', ') }}, or a task has failed there.
+          {{ __vipgossip_again if __vipgossip_is_deployed else __vipgossip_first }}
+      vars:
+        __vipgossip_is_deployed: "{{ ansible_play_hosts_all
+          | map('extract', hostvars, '__vipgossip_before') | select | list | length > 0 }}"
+        __vipgossip_first: >-
+          Nothing was deployed, and keepalived was left running or restarted on the other hosts. Run
+          'systemctl start keepalived' on {{ __vipgossip_lost | join(', ') }}, or run this playbook
+          again when that is fixed.
+        __vipgossip_again: >-
+          vipgossipd may still hold a VIP there. Run this playbook again when that is fixed.
+          {{ __vipgossip_way_back }}
+      run_once: true # noqa: run-once[task]
+      when: __vipgossip_lost | length > 0
 
     - name: Report the failure
       ansible.builtin.fail:
@@ -109,7 +135,18 @@
           keepalived on {{ inventory_hostname }} did not take all of
           {{ __vipgossip_old_all | join(', ') }}, so it was restarted on the other hosts. Check that
           it has an instance for each address, and that none is in the FAULT state.
+      any_errors_fatal: true
       when: __vipgossip_gathered is failed
+
+    # Ansible runs no further task if the deployment fails on a host, or if it loses every host.
+    - name: Say what to do if this run is cut short
+      ansible.builtin.debug:
+        msg: >-
+          Only the keepalived on {{ inventory_hostname }} is left, so there is no failover until
+          vipgossip is deployed. If the deployment fails, or if Ansible loses a host, fix that and
+          run this playbook again. vipgossipd may hold a VIP meanwhile, even on a host that Ansible
+          cannot reach. {{ __vipgossip_way_back }}
+      when: __vipgossip_old_serves
 
 - name: Deploy alongside keepalived
   ansible.builtin.import_playbook: deploy.yml
@@ -120,14 +157,13 @@
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
   gather_facts: false
-  any_errors_fatal: true
-  serial: 1
   tasks:
     - name: Stop and disable keepalived
       ansible.builtin.systemd:
         name: keepalived
         state: stopped
         enabled: false
+      throttle: 1
       when: __vipgossip_old_runs and not __vipgossip_old_serves
 
 - name: Hand over
@@ -135,13 +171,26 @@
   become: true
   gather_facts: false
   vars:
+    __vipgossip_lost: *lost
+    __vipgossip_way_back: *way_back
+    __vipgossip_loss: >-
+      Ansible cannot reach {{ __vipgossip_lost | join(', ') }}, or a task has failed there.
+      vipgossipd may still hold a VIP there.
     __vipgossip_all_well: "{{ ansible_play_hosts_all
-      | map('extract', hostvars, '__vipgossip_well') | map('default', false)
+      | map('extract', hostvars, '__vipgossip_well') | map('default', true)
       | select('equalto', false) | list | length == 0 }}"
     __vipgossip_any_served: "{{ ansible_play_hosts_all
       | map('extract', hostvars, '__vipgossip_old_serves') | map('default', false)
       | select('equalto', true) | list | length > 0 }}"
   tasks:
+    - name: Do not switch without a lost host
+      ansible.builtin.fail:
+        msg: >-
+          {{ __vipgossip_loss }} The switch was not made. Run this playbook again when that is
+          fixed. {{ __vipgossip_way_back }}
+      run_once: true # noqa: run-once[task]
+      when: __vipgossip_lost | length > 0
+
     - name: Stop the last keepalived
       ansible.builtin.include_role:
         name: vipgossip
@@ -193,6 +242,17 @@
       ansible.builtin.set_fact:
         __vipgossip_well: false
       when: __vipgossip_unserved | default([]) | length > 0
+
+    - name: Report a lost host
+      ansible.builtin.fail:
+        msg: >-
+          {{ __vipgossip_loss }} Not rolled back, because keepalived could then take that VIP too.
+          Test the service from a client, and run this playbook again when that host is back.
+          {{ __vipgossip_way_back }}
+      run_once: true # noqa: run-once[task]
+      when:
+        - __vipgossip_lost | length > 0
+        - __vipgossip_all_well or not __vipgossip_any_served
 
     # A second run may find no keepalived that it could go back to.
     - name: Fail without a rollback
@@ -285,12 +345,23 @@
             tasks_from: switch_restore
           when: not __vipgossip_old_serves
 
+        # A host that has reported the failure would count as lost for the next one.
+        - name: Record how far the rollback has come
+          ansible.builtin.set_fact:
+            __vipgossip_partly: "{{ __vipgossip_remedy if __vipgossip_lost else '' }}"
+          vars:
+            __vipgossip_remedy: >-
+              Rolled back only on {{ ansible_play_hosts | join(', ') }}. {{ __vipgossip_loss }} Two
+              hosts may therefore have that VIP. Run 'systemctl disable --now vipgossipd' on
+              {{ __vipgossip_lost | join(', ') }}. If keepalived ran there, then run
+              'systemctl enable --now keepalived', and start any service that has stopped.
+
         - name: Report the failure
           ansible.builtin.fail:
             msg: >-
-              Rolled back: keepalived
-              {{ 'runs again, but these units have not started: ' ~ __vipgossip_down | join(', ')
-              if __vipgossip_down else 'serves again' }}.
+              {{ __vipgossip_partly or 'Rolled back: keepalived '
+              ~ ('runs again.' if __vipgossip_down else 'serves again.') }}
+              {{- __vipgossip_failures if __vipgossip_down else '' }}
               {{ __vipgossip_outage if __vipgossip_unserved | default([]) else __vipgossip_status }}
               {{- __vipgossip_jobs if __vipgossip_finished else '' }}
           vars:
@@ -301,6 +372,8 @@
               | list }}"
             __vipgossip_finished: "{{ __vipgossip_restores | map(attribute='finished') | flatten
               | unique | list }}"
+            __vipgossip_failures: " These units have not started:
+              {{ __vipgossip_down | join(', ') }}."
             __vipgossip_jobs: " These units have ended by themselves, and were not started again:
               {{ __vipgossip_finished | join(', ') }}."
             __vipgossip_outage: >-

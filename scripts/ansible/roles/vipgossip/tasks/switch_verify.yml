@@ -4,7 +4,7 @@
 ---
 - name: Wait until the service works as it did under keepalived
   vars:
-    __vipgossip_old_vips: "{{ ansible_play_hosts
+    __vipgossip_old_vips: "{{ ansible_play_hosts_all
       | map('extract', hostvars, ['__vipgossip_recorded', 'stdout']) | map('from_json')
       | map(attribute='vips') | list | combine }}"
     __vipgossip_results: "{{ ansible_play_hosts
@@ -19,12 +19,14 @@
         __vipgossip_request:
           host: "{{ inventory_hostname }}"
           hosts: "{{ ansible_play_hosts }}"
+          lost: "{{ __vipgossip_lost }}"
           vips: "{{ __vipgossip_old_vips }}"
           since: "{{ (__vipgossip_settled.stdout | from_json).time }}"
           stopped: "{{ ansible_play_hosts
             | map('extract', hostvars, ['__vipgossip_settled', 'stdout']) | map('from_json')
             | map(attribute='stopped') | flatten }}"
-          checks: "{{ ansible_play_hosts | map('extract', hostvars, '__vipgossip_prepared')
+          checks: "{{ ansible_play_hosts_all
+            | map('extract', hostvars, '__vipgossip_prepared') | map('default', {})
             | selectattr('stdout', 'defined') | map(attribute='stdout') | map('from_json')
             | map(attribute='checks') | flatten }}"
       register: __vipgossip_verified

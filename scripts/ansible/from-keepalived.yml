@@ -39,6 +39,11 @@
         __vipgossip_addresses: "{{ vipgossip_vips | map(attribute='address') | flatten
           | map('regex_replace', '/.*', '') }}"
 
+    - name: Check that systemd can stop keepalived
+      ansible.builtin.include_role:
+        name: vipgossip
+        tasks_from: switch_outside
+
     # One that is only enabled was stopped by a run that did not get to its end.
     - name: Record where keepalived runs, and its addresses
       ansible.builtin.set_fact:
@@ -89,6 +94,12 @@
         name: keepalived
         state: stopped
       when: __vipgossip_yields and __vipgossip_lost | length == 0
+
+    - name: Check that no keepalived is left on the other hosts
+      ansible.builtin.include_role:
+        name: vipgossip
+        tasks_from: switch_outside
+      when: __vipgossip_yields and not ansible_check_mode
 
     - name: Wait until the remaining master has every address
       ansible.builtin.command:
@@ -166,6 +177,13 @@
       throttle: 1
       when: __vipgossip_old_runs and not __vipgossip_old_serves
 
+    # cron or monit may have started one during the deployment.
+    - name: Check that no other keepalived has appeared
+      ansible.builtin.include_role:
+        name: vipgossip
+        tasks_from: switch_outside
+      when: not ansible_check_mode
+
 - name: Hand over
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
   become: true
@@ -199,6 +217,12 @@
 
     - name: Verify the cluster
       block:
+        - name: Check that the last keepalived has stopped
+          ansible.builtin.include_role:
+            name: vipgossip
+            tasks_from: switch_outside
+          when: __vipgossip_old_serves and not ansible_check_mode
+
         - name: Wait until the standbys have probed the new holder
           ansible.builtin.include_role:
             name: vipgossip

@@ -1,14 +1,11 @@
 # SPDX-License-Identifier: MIT
-# Looks at a host before from-keepalived.yml stops anything. __vipgossip_recorded: what serves there.
+# Looks at a host before from-keepalived.yml stops anything.
+# __vipgossip_recorded: what serves each VIP there. __vipgossip_notify: keepalived's notify scripts.
 ---
-- name: Find the host's Python
-  ansible.builtin.setup:
-    gather_subset: ["!all", "!min", python]
-
 - name: Look for keepalived's notify scripts
   ansible.builtin.command:
-    argv: "{{ __vipgossip_python }}"
-    stdin: "{{ lookup('ansible.builtin.file', role_path ~ '/files/find_notify.py') }}"
+    argv: "{{ __vipgossip_python + ['notify'] }}"
+    stdin: "{{ __vipgossip_reader }}"
   register: __vipgossip_notify
   check_mode: false
   changed_when: false

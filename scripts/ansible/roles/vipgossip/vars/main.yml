@@ -64,11 +64,12 @@ __vipgossip_wanted_addresses: >-
   {%- endfor -%}
   {{ wanted }}
 __vipgossip_address_form: "^([0-9]+[.]){3}[0-9]+$|:"
-# For from-keepalived.yml: the command that runs a script from standard input on a host, the script,
-# and what most of its steps need to know. A short vipgossip_wait must not condemn a slow service.
-# Without -I, Python would import modules from the login folder, and run them as root.
+# For from-keepalived.yml: the command that runs a script from standard input on a host, and the
+# scripts. Without -I, Python would import modules from the login folder, and run them as root.
 __vipgossip_python: ["{{ ansible_facts.python.executable }}", -I, "-"]
+__vipgossip_reader: "{{ lookup('ansible.builtin.file', role_path ~ '/files/read_keepalived.py') }}"
 __vipgossip_watcher: "{{ lookup('ansible.builtin.file', role_path ~ '/files/watch_service.py') }}"
+# What most of the watcher's steps need. A short vipgossip_wait must not condemn a slow service.
 __vipgossip_watched:
   tool: "{{ __vipgossip_ask }}"
   addresses: "{{ __vipgossip_old_has }}"

@@ -1,0 +1,166 @@
+# SPDX-License-Identifier: MIT
+"""Looks at keepalived's processes and their configuration. Runs on the hosts.
+
+`notify` prints FILE:LINE for each notify script of keepalived.service.
+`outside ADDRESS...` prints how to stop each keepalived that may take one of the addresses, and that
+would keep running if keepalived.service were stopped.
+"""
+import glob
+import ipaddress
+import os
+import re
+import shlex
+import subprocess
+import sys
+import time
+from typing import Iterator, List, Optional, Set, Tuple
+
+# FILE:LINE and the line's words, or None for a file that cannot be read.
+Line = Tuple[str, Optional[List[str]]]
+
+KEEPALIVED = "keepalived.service"
+# keepalived's snap names the program like keepalived-519.
+KEEPALIVED_PROGRAM = re.compile(r"keepalived(-[0-9.]+)?( \(deleted\))?")
+# An init script may return before keepalived has exited.
+EXIT_SECONDS = 5
+DEFAULT_FILES = ["/etc/keepalived/keepalived.conf", "/usr/local/etc/keepalived/keepalived.conf"]
+NOTIFY = re.compile(r"notify(_(master|backup|fault|stop|deleted|master_rx_lower_pri|up|down))?"
+                    r"|(vrrp_|lvs_)?notify_fifo_script")
+ADDRESS_BLOCK = re.compile(r"\bvirtual_ipaddress(?:_excluded)?\s*\{([^}]*)")
+USE_FILE = re.compile(r"\0(?:-[a-zA-Z]*?f\0?|--use-file[=\0])([^\0]+)")
+INCLUDE = re.compile(r"include[rmwba]?")
+WORD = re.compile(r'"[^"]*"|[#!].*|[^\s"#!]+')
+
+
+def read(path: str) -> str:
+    try:
+        with open(path, encoding="utf-8", errors="replace") as file:
+            return file.read()
+    except OSError:
+        return ""
+
+
+def read_link(path: str) -> str:
+    try:
+        return os.readlink(path)
+    except OSError:
+        return ""
+
+
+def get_property(unit: str, name: str) -> str:
+    return subprocess.run(["systemctl", "show", "--value", "-p", name, "--", unit],
+                          stdout=subprocess.PIPE, encoding="utf-8", errors="replace").stdout.strip()
+
+
+def expand_braces(pattern: str) -> List[str]:
+    found = re.search(r"\{([^{}]*)\}", pattern)
+    if not found:
+        return [pattern]
+    return [expanded for choice in found.group(1).split(",")
+            for expanded in expand_braces(pattern[:found.start()] + choice + pattern[found.end():])]
+
+
+def read_lines(root: str, path: str, seen: Set[str]) -> Iterator[Line]:
+    """Yields the lines of a file below `root`, and of the files that it includes."""
+    if os.path.realpath(root + path) in seen:
+        return
+    seen.add(os.path.realpath(root + path))
+    if not os.path.isfile(root + path):
+        yield path, None
+    for number, line in enumerate(read(root + path).splitlines(), 1):
+        # Leaves out a comment, and a condition such as `@HOST`.
+        words = [word for word in WORD.findall(line) if word[0] not in "#!@"]
+        if len(words) > 1 and INCLUDE.fullmatch(words[0]):
+            for pattern in expand_braces(os.path.join(os.path.dirname(path), words[1].strip('"'))):
+                if "$" in pattern:
+                    yield pattern, None
+                for included in sorted(glob.glob(root + pattern)):
+                    yield from read_lines(root, included[len(root):], seen)
+        else:
+            yield f"{path}:{number}", words
+
+
+def read_configuration(pid: str, root: str) -> List[Line]:
+    option = USE_FILE.search(read(f"/proc/{pid}/cmdline"))
+    usual = [path for path in DEFAULT_FILES if os.path.exists(root + path)] or DEFAULT_FILES
+    return list(read_lines(root, os.path.join("/", option.group(1) if option else usual[0]), set()))
+
+
+def find_scripts() -> Iterator[str]:
+    for place, words in read_configuration(get_property(KEEPALIVED, "MainPID"), ""):
+        if words and any(NOTIFY.fullmatch(word) and before in ("{", "}")
+                         for before, word in zip(["{"] + words, words)):
+            yield place
+
+
+def may_be_one_of(word: str, addresses: List[str]) -> bool:
+    """Returns True for anything but another address, because it may be a variable."""
+    try:
+        return ipaddress.ip_address(word.partition("/")[0]) in map(ipaddress.ip_address, addresses)
+    except ValueError:
+        return True
+
+
+def may_take(pid: str, addresses: List[str]) -> bool:
+    """Returns False for a keepalived that only balances load, or that has other addresses."""
+    lines = [words for _, words in read_configuration(pid, f"/proc/{pid}/root")]
+    text = "\n".join(" ".join(words) for words in lines if words)
+    return None in lines or any(
+        may_be_one_of(entry.split()[0], addresses)
+        for block in ADDRESS_BLOCK.findall(text) for entry in block.splitlines() if entry.strip())
+
+
+def list_daemons() -> List[str]:
+    """Returns the main process of each keepalived in this network namespace."""
+    network = read_link("/proc/self/ns/net")
+    pids = {pid for pid in os.listdir("/proc") if pid.isdigit()
+            and KEEPALIVED_PROGRAM.fullmatch(os.path.basename(read_link(f"/proc/{pid}/exe")))
+            and read_link(f"/proc/{pid}/ns/net") == network}
+    return sorted((pid for pid in pids if pids.isdisjoint(
+        re.findall(r"\nPPid:\s*(\d+)", read(f"/proc/{pid}/status")))), key=int)
+
+
+def get_unit_of(pid: str) -> str:
+    found = re.search(r"[^/\n]+\.service", read(f"/proc/{pid}/cgroup"))
+    return found.group() if found else ""
+
+
+def advise_stopping(pid: str) -> str:
+    """Names a unit only if it exists for keepalived: cron or monit must keep running."""
+    unit = get_unit_of(pid)
+    if not unit or (get_property(unit, "MainPID") != pid
+                    and "keepalived" not in get_property(unit, "ExecStart")):
+        return ("To stop keepalived, remove what starts it (rc.local, cron, monit or a container), "
+                f"and run 'kill {pid}'.")
+    caution = f"If {unit} also starts your service, first give the service a unit of its own."
+    source, word = get_property(unit, "SourcePath"), shlex.quote(unit).replace("'", '"')
+    # systemctl can disable an init script, but no other generated unit.
+    if source and "/init.d/" not in source:
+        return f"{caution} To stop keepalived, remove {source}, and run 'systemctl stop {word}'."
+    return f"{caution} To stop keepalived, run 'systemctl disable --now {word}'."
+
+
+def list_outsiders(addresses: List[str]) -> List[str]:
+    daemons = list_daemons()
+    if get_property(KEEPALIVED, "ActiveState") in ("active", "activating", "reloading"):
+        # An alias has another name, and some units stop along with this one.
+        stopping = {unit for name in ("Id", "ConsistsOf", "BoundBy", "RequiredBy")
+                    for unit in get_property(KEEPALIVED, name).split()}
+        others = [pid for pid in daemons if get_unit_of(pid) not in stopping]
+        # A unit without a keepalived of its own may run a container. Only its stop will show that.
+        daemons = others if others != daemons else []
+    return [pid for pid in daemons if may_take(pid, addresses)]
+
+
+def find_outsiders(addresses: List[str]) -> Iterator[str]:
+    deadline = time.monotonic() + EXIT_SECONDS
+    while list_outsiders(addresses):
+        if time.monotonic() > deadline:
+            yield from map(advise_stopping, list_outsiders(addresses))
+            return
+        time.sleep(0.5)
+
+
+if __name__ == "__main__":
+    for result in find_scripts() if sys.argv[1] == "notify" else find_outsiders(sys.argv[2:]):
+        print(result)

@@ -157,7 +157,7 @@
           vipgossip is deployed. If the deployment fails, or if Ansible loses a host, fix that and
           run this playbook again. vipgossipd may hold a VIP meanwhile, even on a host that Ansible
           cannot reach. {{ __vipgossip_way_back }}
-      when: __vipgossip_old_serves
+      when: __vipgossip_old_serves and not ansible_check_mode
 
 - name: Deploy alongside keepalived
   ansible.builtin.import_playbook: deploy.yml

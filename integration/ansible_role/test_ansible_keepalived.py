@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """from-keepalived.yml, by a real ansible over ssh, on hosts with a systemd that runs keepalived.
 Run by `scripts/test --long ansible`."""
+import re
 import subprocess
 import threading
 import time
@@ -46,6 +47,41 @@ notify_stop "/bin/sh /etc/keepalived/stop.sh"
 RESOLVER = """[Service]
 ExecStart=/usr/bin/python3 -c "import socket, time; \\
   [(socket.create_server(('', port)), time.sleep(1))[1] for port in range(2000, 9000)]"
+"""
+BFD = """bfd_instance peer {{
+    neighbor_ip {peer}
+}}
+"""
+# Balances load on the VIP, and has an address of its own.
+OTHER_KEEPALIVED = f"""virtual_server {VIP} 8080 {{
+}}
+vrrp_instance other {{
+    interface eth0
+    virtual_router_id 99
+    virtual_ipaddress {{
+        10.77.0.199/16  # not {VIP}
+    }}
+}}
+"""
+ROLE_NOTIFY = "".join(f'notify_{state} "/bin/sh /etc/keepalived/role.sh {state}"\n'
+                      for state in ("master", "backup"))
+ROLE_SCRIPT = """echo $1 $(systemctl is-active vipgossipd) >>/run/calls
+if [ $1 = master ]; then systemctl start web; else sleep 0.5; systemctl stop web; fi
+"""
+JOB = """[Service]
+ExecStart=/bin/sh -c 'echo %N >>/run/jobs; while {condition}; do sleep 0.5; done'
+"""
+SNAP = "snap.keepalived.daemon.service"
+SNAP_UNIT = """[Service]
+Type=forking
+ExecStart=/opt/keepalived-519
+[Install]
+WantedBy=vg.target
+"""
+# Fails for one host as soon as Ansible has logged a task's name.
+SSH = """#!/bin/sh
+case " $* " in *" {address} "*) grep -qF '{task}' {log} && exit 255 ;; esac
+exec ssh "$@"
 """
 UNITS = ("keepalived", "vipgossipd")
 # The kernel's own time, and that of a busy machine.
@@ -104,11 +140,14 @@ def filter_vip(fleet):
     fleet.net.apply()
 
 
-def filter_vip_later(fleet):
-    """When keepalived has stopped: before, vipgossip asks the wire who has the address."""
-    while fleet.hosts["n1"].run("is-active", "keepalived").strip() == "active":
-        time.sleep(0.2)
-    filter_vip(fleet)
+def after_the_switch(fleet, action):
+    """Runs the action in the background, when n1's keepalived has stopped."""
+    def wait():
+        while fleet.hosts["n1"].run("is-active", "keepalived").strip() == "active":
+            time.sleep(0.2)
+        action()
+
+    threading.Thread(target=wait, daemon=True).start()
 
 
 def failure(result):
@@ -118,8 +157,8 @@ def failure(result):
 
 def test_a_cluster_that_is_not_well_goes_back_to_keepalived(fleet):
     since_ns = time.monotonic_ns()
-    fault = threading.Thread(target=filter_vip_later, args=(fleet,), daemon=True)
-    fault.start()
+    # Until the switch, vipgossip must be able to probe who has the address.
+    after_the_switch(fleet, lambda: filter_vip(fleet))
     result = fleet.play("from-keepalived")
     assert result.code != 0
     assert "keepalived serves again" in result.text and "unreachable" in failure(result)
@@ -170,6 +209,8 @@ def pair(tmp_path_factory):
         one.controller.share(archive.rpartition("/")[0])
         one.inventory = one.vary(vipgossip_install="archive", vipgossip_archive=archive,
                                  vipgossip_vips=[{"name": "web", "address": VIP}])
+        with open(one.directory / ".ansible.cfg", "a", encoding="utf-8") as settings:
+            settings.write(f"log_path = {one.directory}/log\n")
         for host in one.hosts.values():
             host.run("start", "dbus.socket")
         yield one
@@ -183,7 +224,7 @@ def write_web(host, unit="", start_seconds=0):
     host.run("daemon-reload")
 
 
-def start_keepalived(pair, notify="", unit="", vips=(VIP,)):
+def start_keepalived(pair, notify="", unit="", vips=(VIP,), has_bfd=False):
     """Without notify scripts, the web server runs on both hosts."""
     for host in pair.hosts.values():
         host.path("etc/keepalived/stop.sh").unlink(missing_ok=True)
@@ -198,6 +239,10 @@ def start_keepalived(pair, notify="", unit="", vips=(VIP,)):
         text = OLD.format(number=51, vip="/16\n".join(vips), peers=peer,
                           source=pair.net.hosts[name].v4,
                           priority=pair.host_vars(int(name[1:]))["vipgossip_priority"])
+        if has_bfd:
+            text = BFD.format(peer=peer) + text.replace(
+                "    advert_int", "    track_bfd {\n        peer weight 5\n    }\n    advert_int")
+        host.path("etc/keepalived/role.sh").write_text(ROLE_SCRIPT)
         host.path("etc/keepalived/keepalived.conf").write_text(
             text.replace("    advert_int", "    include conf.d/*.conf\n    advert_int"))
         # As in upstream's unit. With Debian's, systemd may kill notify_stop.
@@ -206,10 +251,24 @@ def start_keepalived(pair, notify="", unit="", vips=(VIP,)):
         (drop_in / "kill.conf").write_text("[Service]\nKillMode=process\n")
         write_web(host, unit)
         host.run("enable", "--now", "keepalived", *([] if notify else ["web"]))
-        deadline = time.monotonic() + 30
-        while not is_served(pair):
-            assert time.monotonic() < deadline
-            time.sleep(0.5)
+        wait_until(lambda: is_served(pair))
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 30
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.5)
+
+
+def holders(pair):
+    return [name for name, host in pair.hosts.items()
+            if f" {VIP}/" in host.run("-o", "address", program="ip")]
+
+
+def on_both(pair, daemon):
+    """Returns what units() does if only that daemon is active and enabled."""
+    return {name: ((daemon,), (daemon,)) for name in pair.hosts}
 
 
 def is_served(pair):
@@ -222,7 +281,7 @@ def is_served(pair):
 def assert_rolled_back(pair, result):
     assert result.code != 0, result.text
     assert "keepalived serves again. The switch left the service down" in result.text, result.text
-    assert units(pair) == {name: (("keepalived",), ("keepalived",)) for name in pair.hosts}
+    assert units(pair) == on_both(pair, "keepalived")
     assert is_served(pair)
 
 
@@ -268,5 +327,167 @@ def test_neither_a_slow_start_nor_a_service_that_was_down_is_rolled_back(pair):
                         {"name": "cross", "address": CROSS}],
         vipgossip_checks=[{"name": "down", "tcp": "127.0.0.1:9", "vip": "cross"}]))
     assert result.code == 0 and "could not verify" not in result.text, result.text
-    assert units(pair) == {name: (("vipgossipd",), ("vipgossipd",)) for name in pair.hosts}
+    assert units(pair) == on_both(pair, "vipgossipd")
     assert pair.holders() == {"n2"} and is_served(pair)
+
+
+def test_the_ports_of_bfd_are_no_service(pair):
+    start_keepalived(pair, has_bfd=True)
+    assert ":3784 " in pair.hosts["n1"].run("-Hlun", program="ss")
+    result = pair.play("from-keepalived")
+    assert result.code == 0 and "could not verify" not in result.text, result.text
+    assert units(pair) == on_both(pair, "vipgossipd") and is_served(pair)
+
+
+def test_a_module_in_the_login_folder_is_not_imported(pair):
+    start_keepalived(pair)
+    stray = pair.hosts["n1"].path("root/ipaddress.py")
+    stray.write_text("open('/run/stray', 'w')\n")
+    try:
+        result = pair.play("from-keepalived", "--check")
+    finally:
+        stray.unlink()
+    assert not pair.hosts["n1"].path("run/stray").exists()
+    assert result.code == 0, result.text
+
+
+def play_with_a_failing_standby(pair, inventory=None):
+    """Causes a rollback, without the minute that the playbook waits for a service."""
+    after_the_switch(pair, lambda: pair.hosts["n2"].run("stop", "vipgossipd"))
+    return pair.play("from-keepalived", "-e", "vipgossip_wait=2", inventory=inventory)
+
+
+def test_a_rollback_restores_what_it_has_stopped_and_repeats_no_job(pair):
+    start_keepalived(pair)
+    jobs = {"early": "! systemctl -q is-active vipgossipd",
+            "late": "systemctl -q is-active keepalived",
+            "nightly": "systemctl -q is-active keepalived"}
+    for host in pair.hosts.values():
+        system = host.path("etc/systemd/system")
+        for job, condition in jobs.items():
+            (system / f"{job}.service").write_text(JOB.format(condition=condition))
+        (system / "nightly.timer").write_text("[Timer]\nOnActiveSec=0\nAccuracySec=1ms\n")
+        (system / "worker.service").write_text("[Unit]\nRequires=keepalived.service\n" + SERVICE)
+        host.run("start", "early", "late", "nightly.timer", "worker")
+    result = play_with_a_failing_standby(pair)
+    workers = [host.run("is-active", "worker").strip() for host in pair.hosts.values()]
+    for host in pair.hosts.values():
+        host.run("stop", *jobs, "nightly.timer", "worker")
+    assert "keepalived serves again" in result.text, result.text
+    for host in pair.hosts.values():
+        assert sorted(host.path("run/jobs").read_text().split()) == sorted(jobs)
+    assert workers == ["active", "active"]
+    assert re.search(r"not started again: .*late.service", result.text)
+
+
+def test_notify_scripts_do_not_run_beside_a_holder_in_a_rollback(pair):
+    start_keepalived(pair, notify=ROLE_NOTIFY)
+    calls = pair.hosts["n1"].path("run/calls")
+    calls.unlink()
+    result = play_with_a_failing_standby(pair)
+    assert "keepalived serves again" in result.text, result.text
+    wait_until(lambda: is_served(pair))
+    assert calls.read_text().splitlines() == ["backup inactive", "master inactive"]
+
+
+def losing(pair, name, task):
+    """Returns an inventory with which Ansible cannot reach the host from that task on."""
+    ssh, log = pair.directory / "ssh", pair.directory / "log"
+    log.write_text("")
+    ssh.write_text(SSH.format(address=pair.net.hosts[name].v4, task=task, log=log))
+    ssh.chmod(0o755)
+    return pair.vary(ansible_ssh_executable=str(ssh))
+
+
+def assert_reported(result, name, *phrases):
+    assert result.code != 0 and "serves again" not in result.text, result.text
+    report = re.findall(rf"fatal: .*Ansible cannot reach {name}, .*", result.text)
+    assert report and all(phrase in report[-1] for phrase in phrases), result.text
+
+
+def test_the_backup_is_restarted_if_the_master_is_lost_before_the_deployment(pair):
+    start_keepalived(pair)
+    result = pair.play("from-keepalived", inventory=losing(pair, "n1", "Stop keepalived on the"))
+    assert_reported(result, "n1", "Nothing was deployed")
+    assert units(pair) == on_both(pair, "keepalived")
+
+
+def test_a_host_that_is_lost_in_the_deployment_was_provided_for(pair):
+    start_keepalived(pair)
+    result = pair.play("from-keepalived", inventory=losing(pair, "n2", "Wait for the node"))
+    assert result.code != 0 and "serves again" not in result.text, result.text
+    assert "vipgossipd may hold a VIP meanwhile" in result.text
+    assert holders(pair) == ["n1"] and is_served(pair)
+
+
+def test_no_switch_is_made_without_a_lost_backup(pair):
+    start_keepalived(pair)
+    result = pair.play("from-keepalived", inventory=losing(pair, "n2", "Disable keepalived on"))
+    assert_reported(result, "n2", "vipgossipd may still hold", "The switch was not made")
+    assert "keepalived" in units(pair)["n1"][0]
+    assert holders(pair) == ["n1"] and is_served(pair)
+
+
+def test_a_lost_holder_gets_no_keepalived_beside_it_and_a_second_run_finishes(pair):
+    start_keepalived(pair)
+    result = pair.play("from-keepalived", inventory=losing(pair, "n1", "Wait for whatever stops"))
+    assert_reported(result, "n1", "vipgossipd may still hold", "Not rolled back",
+                    "'systemctl disable --now vipgossipd'")
+    assert units(pair) == on_both(pair, "vipgossipd")
+    assert holders(pair) == ["n1"] and is_served(pair)
+    result = pair.play("from-keepalived")
+    assert (result.code, result.changed()) == (0, {}), result.text
+
+
+def test_a_service_that_is_down_is_restored_without_the_lost_holder(pair):
+    start_keepalived(pair, unit="Requires=keepalived.service")
+    result = pair.play("from-keepalived", inventory=losing(pair, "n1", "Wait for the service on"))
+    assert_reported(result, "n1", "Rolled back only on n2", "no longer listens on 80/tcp")
+    assert pair.hosts["n2"].run("is-active", "keepalived", "web").split() == ["active"] * 2
+
+
+def test_the_remedy_for_a_host_that_is_lost_in_the_rollback_works(pair):
+    start_keepalived(pair)
+    result = play_with_a_failing_standby(pair, losing(pair, "n1", "Start keepalived on the holder"))
+    assert_reported(result, "n1", "Rolled back only on n2", "vipgossipd may still hold")
+    for command in re.findall(r"'systemctl ([^']*)'", failure(result).rpartition("fatal: ")[2]):
+        pair.hosts["n1"].run(*command.split())
+    assert units(pair) == on_both(pair, "keepalived")
+    wait_until(lambda: holders(pair) == ["n1"] and is_served(pair))
+
+
+def test_a_keepalived_for_other_addresses_is_not_refused(pair):
+    start_keepalived(pair)
+    host = pair.hosts["n1"]
+    host.path("etc/keepalived/other.conf").write_text(OTHER_KEEPALIVED)
+    host.run("-u", "other", "keepalived", "-nP", "-f", "/etc/keepalived/other.conf",
+             "-p", "/run/other.pid", "-r", "/run/other-vrrp.pid", program="systemd-run")
+    result = pair.play("from-keepalived", "--check")
+    state = host.run("is-active", "other").strip()
+    host.run("stop", "other")
+    assert (result.code, state) == (0, "active"), result.text
+
+
+def test_the_snap_is_refused_with_a_remedy_that_works(pair):
+    start_keepalived(pair)
+    for host in pair.hosts.values():
+        host.run("disable", "--now", "keepalived")
+        host.run("/usr/sbin/keepalived", "/opt/keepalived-519", program="cp")
+        host.path(f"etc/systemd/system/{SNAP}").write_text(SNAP_UNIT)
+        host.run("enable", "--now", SNAP)
+    try:
+        wait_until(lambda: holders(pair) == ["n1"])
+        result = pair.play("from-keepalived")
+        assert result.code != 0 and result.changed() == {}, result.text
+        assert "keepalived runs outside keepalived.service on n2" in result.text
+        assert f"run 'systemctl disable --now {SNAP}'" in result.text
+        pair.hosts["n2"].run("disable", "--now", SNAP)
+        options = re.findall(r"deploy.yml with '(.*?)'", result.text)[0]
+        result = pair.play("deploy", *options.split())
+        assert result.code == 0, result.text
+        assert holders(pair) == ["n1"] and is_served(pair)
+    finally:
+        for host in pair.hosts.values():
+            host.run("disable", "--now", SNAP)
+    pair.settle()
+    assert is_served(pair)

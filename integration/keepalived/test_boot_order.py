@@ -182,4 +182,5 @@ def test_the_block_raises_each_delay_to_the_wait_of_keepalived(make_hosts):
                "systemctl daemon-reload")
     paste_block(host)
     assert read_delays(host) == ["4s", "4s", "10s", "2m", "4s", "never", "never"]
-    assert "After=network-online.target\nWants=network-online.target" in host.path(ORDER).read_text()
+    assert re.findall("(After|Wants)=(.*)", host.path(ORDER).read_text()) == [
+        ("After", "network-online.target"), ("Wants", "network-online.target")]

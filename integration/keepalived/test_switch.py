@@ -7,7 +7,7 @@ import time
 import pytest
 
 from lab import server_host, switch_hosts
-from lab.switch_hosts import CONF, INSTANCE, NOTIFY, PREPARE, ROLE, SLEEPER, VIP, drop_in
+from lab.switch_hosts import CONF, INSTANCE, NOTIFY, PREPARE, ROLE, SLEEPER, drop_in
 
 pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
 

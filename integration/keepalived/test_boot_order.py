@@ -138,6 +138,20 @@ def test_a_second_run_changes_nothing_and_a_rollback_leaves_nothing(make_hosts):
     assert [list_units(host) for host in hosts.all] == before
 
 
+def test_the_remedy_of_a_refused_rollback_restores_the_boot_order(make_hosts):
+    hosts = make_hosts()
+    hosts.start(command=START)
+    hosts.migrate()
+    hosts.backup.shell("vipgossip migrate back")
+    said = hosts.master.shell("systemctl mask keepalived; vipgossip migrate back", (1,))
+    start, restore = re.findall(r"run '(.*?)'", said)
+    hosts.backup.shell(f"{start} && {restore}")
+    assert hosts.each("systemctl is-enabled vipgossip-boot-order") == ["enabled\n"] * 2
+    assert hosts.server() == "n1"
+    hosts.master.cut_power()
+    hosts.wait_served("n2")
+
+
 # What an instance has in keepalived.conf, the line that the host's configuration has so far, and
 # the delay that it must have afterwards.
 DELAYS = [

@@ -311,6 +311,15 @@ def test_a_keepalived_for_other_addresses_is_not_refused(make_hosts):
     hosts.migrate()
 
 
+def test_a_keepalived_without_vrrp_is_not_refused(make_hosts):
+    hosts = make_hosts()
+    hosts.start()
+    # The real program exits without IPVS, so a shell with its name and its options stands in.
+    hosts.each("cp /bin/sh /opt/keepalived && "
+               "systemd-run /opt/keepalived -c 'sleep infinity; :' keepalived -nC")
+    hosts.migrate()
+
+
 # How to break keepalived, and how to repair it.
 BREAKAGES = [
     ("systemctl mask keepalived", "systemctl unmask keepalived"),

@@ -226,13 +226,14 @@ static bool is_running(const struct doctor *doctor, const char *name)
 static void check_standby(const struct doctor *doctor, const struct conf_vip *section,
                           struct doctor_line *line)
 {
-    const struct snapshot_vip *vip = snapshot_vip(doctor->status, section->name);
+    const struct snapshot_vip *own = snapshot_vip(doctor->status, section->name);
 
     for (unsigned i = 0; i < section->services.count; i++) {
         const char *unit = conf_word(&doctor->conf, &section->services, i);
+        const struct snapshot_vip *vip = find_vip_elsewhere(doctor, unit);
         const bool is_lesser = line->result > DOCTOR_WARN;
 
-        if (find_vip_elsewhere(doctor, unit) != vip || !is_running(doctor, unit))
+        if (vip == NULL || vip != own || !is_running(doctor, unit))
             continue;
         doctor_say(line, is_lesser ? line->result : DOCTOR_WARN,
                    "%s%s is running on this standby, although %s holds VIP %s",

@@ -25,8 +25,16 @@ struct processes {
     bool is_running;
     bool balances;
     long manager; /* the lowest pid whose configuration may have one of the VIPs, or 0 */
-    long certain; /* the lowest pid whose configuration does have one of them, or 0 */
+    long certain; /* the lowest pid that certainly runs VRRP for one of them, or 0 */
 };
+
+static bool runs_vrrp(long pid)
+{
+    static const struct running_option only_check = {"-C", "--check"};
+    static const struct running_option vrrp = {"-P", "--vrrp"};
+
+    return !running_has_flag("", pid, &only_check) || running_has_flag("", pid, &vrrp);
+}
 
 static void add_process(void *arg, long pid, const char *name)
 {
@@ -38,7 +46,7 @@ static void add_process(void *arg, long pid, const char *name)
     all->balances |= survey.balances;
     if (survey.may_hold_vip && (all->manager == 0 || pid < all->manager))
         all->manager = pid;
-    if (survey.has_vip && (all->certain == 0 || pid < all->certain))
+    if (survey.has_vip && runs_vrrp(pid) && (all->certain == 0 || pid < all->certain))
         all->certain = pid;
 }
 

@@ -14,6 +14,8 @@
 #include <unistd.h>
 
 #define TEXT_BYTES 256
+#define LINE_BYTES 4096
+#define KEEPALIVED "keepalived"
 #define LETTERS    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 /* --- processes --- */
@@ -80,42 +82,48 @@ struct search {
     void *arg;
 };
 
-/* Allows a number after the name: the program in keepalived's snap is named like keepalived-519. */
-static bool is_named(const char *name, const char *wanted)
+/* The program in keepalived's snap is named like keepalived-519. */
+static bool names_keepalived(const char *name)
 {
-    if (strncmp(name, wanted, strlen(wanted)) != 0)
+    if (strncmp(name, KEEPALIVED, strlen(KEEPALIVED)) != 0)
         return false;
-    const char *rest = name + strlen(wanted);
+    const char *rest = name + strlen(KEEPALIVED);
     const size_t digits = rest[0] == '-' ? strspn(rest + 1, "0123456789") : 0;
 
     return rest[digits > 0 ? 1 + digits : 0] == '\0';
 }
 
-/* Returns the file name of the process's program, or "" if this user may not see it. */
-static const char *read_program(const char *root, const char *pid, char path[static TEXT_BYTES])
+/* keepalived can rename its processes with process_name, so its program counts too. */
+static bool runs_keepalived(const char *root, const char *pid)
 {
-    (void)read_link(root, pid, "exe", path);
-    char *name = strrchr(path, '/');
+    char path[TEXT_BYTES];
 
-    if (name == NULL)
-        return "";
-    name[strcspn(name, " ")] = '\0'; /* " (deleted)" follows after an upgrade */
-    return name + 1;
+    (void)read_link(root, pid, "exe", path);
+    char *slash = strrchr(path, '/');
+
+    if (slash == NULL)
+        return false;
+    slash[strcspn(slash, " ")] = '\0'; /* " (deleted)" follows after an upgrade */
+    return names_keepalived(slash + 1);
 }
 
-/* A process can rename itself, as keepalived does with process_name. Its program counts too. */
+static bool is_wanted(const char *root, const char *pid, const char *name, const char *wanted)
+{
+    if (strcmp(wanted, KEEPALIVED) == 0)
+        return names_keepalived(name) || runs_keepalived(root, pid);
+    return strcmp(name, wanted) == 0;
+}
+
 static bool visit_if_named(void *arg, const char *pid)
 {
     const struct search *search = arg;
     char name[TEXT_BYTES];
-    char path[TEXT_BYTES];
-    const char *program = read_program(search->root, pid, path);
 
     read_start(search->root, pid, "comm", name);
     name[strcspn(name, "\n")] = '\0';
     for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
-        if ((is_named(name, *wanted) || is_named(program, *wanted)) &&
-            !is_dead(search->root, pid) && shares_network(search->root, pid))
+        if (is_wanted(search->root, pid, name, *wanted) && !is_dead(search->root, pid) &&
+            shares_network(search->root, pid))
             search->visit(search->arg, (long)number_leading(pid, 10), *wanted);
     return true;
 }
@@ -152,14 +160,37 @@ static const char *option_value(const struct running_option *option, const char 
     return strncmp(word, option->short_form, 2) == 0 ? word + 2 : NULL;
 }
 
+/* Reads the words of a command line. Each ends with a NUL, and one more NUL follows the last. */
+static void read_words(const char *root, long pid, char ret[static LINE_BYTES])
+{
+    char path[PATH_MAX];
+
+    memset(ret, 0, LINE_BYTES);
+    (void)snprintf(path, sizeof(path), "%s/proc/%ld/cmdline", root, pid);
+    (void)textfile_read(path, 0, ret, LINE_BYTES - 1);
+}
+
+bool running_has_flag(const char *root, long pid, const struct running_option *flag)
+{
+    char line[LINE_BYTES];
+
+    read_words(root, pid, line);
+    for (const char *word = line; *word != '\0'; word += strlen(word) + 1) {
+        const bool is_cluster = word[0] == '-' && word[1 + strspn(word + 1, LETTERS)] == '\0';
+
+        if (strcmp(word, flag->long_form) == 0 ||
+            (is_cluster && strchr(word, flag->short_form[1]) != NULL))
+            return true;
+    }
+    return false;
+}
+
 bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,
                          size_t size)
 {
-    char path[PATH_MAX];
-    char line[4096] = ""; /* NUL-separated, plus a final NUL */
+    char line[LINE_BYTES];
 
-    (void)snprintf(path, sizeof(path), "%s/proc/%ld/cmdline", root, pid);
-    (void)textfile_read(path, 0, line, sizeof(line) - 1);
+    read_words(root, pid, line);
     for (const char *word = line; *word != '\0'; word += strlen(word) + 1) {
         const char *value = option_value(option, word, word + strlen(word) + 1);
 

@@ -39,6 +39,18 @@ static void test_a_renamed_process_is_found_by_its_program(void **state)
     assert_int_equal(doctor_find_process(&patient->doctor, "keepalived"), 812);
 }
 
+/* A `process` check compares only the name, and doctor must agree with it. */
+static void test_other_programs_are_found_by_their_exact_name(void **state)
+{
+    const struct patient *patient = *state;
+    char path[sizeof(patient->root) + 32];
+
+    lay(patient, "/proc/812/comm", "mariadbd-10\n");
+    (void)snprintf(path, sizeof(path), "%s/proc/812/exe", patient->root);
+    assert_int_equal(symlink("/usr/sbin/mariadbd", path), 0);
+    assert_int_equal(doctor_find_process(&patient->doctor, "mariadbd"), 0);
+}
+
 static void test_the_unit_that_is_in_use_is_chosen(void **state)
 {
     static const struct {
@@ -76,6 +88,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CHECKED(test_the_program_of_the_snap_counts_and_an_exporter_does_not),
         CHECKED(test_a_renamed_process_is_found_by_its_program),
+        CHECKED(test_other_programs_are_found_by_their_exact_name),
         CHECKED(test_the_unit_that_is_in_use_is_chosen),
         CHECKED(test_a_snap_that_starts_at_boot_is_not_called_disabled),
     };

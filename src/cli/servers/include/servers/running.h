@@ -7,17 +7,20 @@
 
 #include "conf/conf.h"
 
-/* Calls `visit` for each live process that has one of the `names`, or whose program has. The list
- * ends with NULL. */
+/* Calls `visit` for each live process that has one of the `names`, a list that ends with NULL.
+ * "keepalived" also stands for the other names under which that program runs. */
 typedef void running_visit_process(void *arg, long pid, const char *name);
 void running_each_process(const char *root, const char *const *names, running_visit_process *visit,
                           void *arg);
 
-/* An option with a value, such as {"-c", "--config"}. */
+/* An option, such as {"-c", "--config"}. */
 struct running_option {
     const char *short_form;
     const char *long_form;
 };
+
+/* Returns true if the command line of a process has this option, which takes no value. */
+bool running_has_flag(const char *root, long pid, const struct running_option *flag);
 
 /* Copies the option's value from the command line of a process. Returns false if it has none. */
 bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,

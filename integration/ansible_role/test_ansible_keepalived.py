@@ -380,6 +380,30 @@ def test_a_rollback_restores_what_it_has_stopped_and_repeats_no_job(pair):
     assert re.search(r"not started again: .*late.service", result.text)
 
 
+def test_a_rollback_restores_a_daemon_that_a_script_has_ended(pair):
+    start_keepalived(pair)
+    host = pair.hosts["n1"]
+    host.path("etc/systemd/system/agent.service").write_text(
+        JOB.format(condition="systemctl -q is-active keepalived")
+        + "[Install]\nWantedBy=vg.target\n")
+    host.run("enable", "--now", "agent")
+    result = play_with_a_failing_standby(pair)
+    state = host.run("is-active", "agent").strip()
+    host.run("disable", "--now", "agent")
+    host.path("run/jobs").unlink()
+    assert state == "active", result.text
+
+
+def test_vipgossipd_serves_again_if_no_keepalived_starts_in_a_rollback(pair):
+    start_keepalived(pair)
+    for host in pair.hosts.values():
+        host.path("etc/keepalived/keepalived.conf").write_text("")
+    result = play_with_a_failing_standby(pair)
+    assert "keepalived did not start" in failure(result) and "serves again" not in result.text
+    assert units(pair) == on_both(pair, "vipgossipd")
+    wait_until(lambda: is_served(pair))
+
+
 def test_notify_scripts_do_not_run_beside_a_holder_in_a_rollback(pair):
     start_keepalived(pair, notify=ROLE_NOTIFY)
     calls = pair.hosts["n1"].path("run/calls")
@@ -390,13 +414,13 @@ def test_notify_scripts_do_not_run_beside_a_holder_in_a_rollback(pair):
     assert calls.read_text().splitlines() == ["backup inactive", "master inactive"]
 
 
-def losing(pair, name, task):
+def losing(pair, name, task, **variables):
     """Returns an inventory with which Ansible cannot reach the host from that task on."""
     ssh, log = pair.directory / "ssh", pair.directory / "log"
     log.write_text("")
     ssh.write_text(SSH.format(address=pair.net.hosts[name].v4, task=task, log=log))
     ssh.chmod(0o755)
-    return pair.vary(ansible_ssh_executable=str(ssh))
+    return pair.vary(ansible_ssh_executable=str(ssh), **variables)
 
 
 def assert_reported(result, name, *phrases):
@@ -437,6 +461,16 @@ def test_a_lost_holder_gets_no_keepalived_beside_it_and_a_second_run_finishes(pa
     assert holders(pair) == ["n1"] and is_served(pair)
     result = pair.play("from-keepalived")
     assert (result.code, result.changed()) == (0, {}), result.text
+
+
+def test_a_check_that_never_passed_on_the_standby_does_not_condemn_a_lost_holder(pair):
+    start_keepalived(pair)
+    pair.hosts["n2"].run("stop", "web")
+    result = pair.play("from-keepalived", inventory=losing(
+        pair, "n1", "Wait for the service on",
+        vipgossip_checks=[{"name": "web", "tcp": "127.0.0.1:80"}]))
+    assert_reported(result, "n1", "Not rolled back")
+    assert holders(pair) == ["n1"] and is_served(pair)
 
 
 def test_a_service_that_is_down_is_restored_without_the_lost_holder(pair):

@@ -369,6 +369,20 @@
             tasks_from: switch_restore
           when: not __vipgossip_old_serves
 
+        - name: Record whether keepalived has started
+          ansible.builtin.set_fact:
+            __vipgossip_is_back: "{{ (__vipgossip_restored.stdout | default('{}', true)
+              | from_json).has_keepalived
+              | default(not __vipgossip_started.failed | default(false)) }}"
+            __vipgossip_lost_before: "{{ __vipgossip_loss if __vipgossip_lost else '' }}"
+
+        - name: Undo the rollback if no keepalived has started
+          ansible.builtin.include_role:
+            name: vipgossip
+            tasks_from: switch_resume
+          when: ansible_play_hosts | map('extract', hostvars, '__vipgossip_is_back') | select
+            | list | length == 0
+
         # A host that has reported the failure would count as lost for the next one.
         - name: Record how far the rollback has come
           ansible.builtin.set_fact:
@@ -385,6 +399,7 @@
             msg: >-
               {{ __vipgossip_partly or 'Rolled back: keepalived '
               ~ ('runs again.' if __vipgossip_down else 'serves again.') }}
+              {{- __vipgossip_without if __vipgossip_bare else '' }}
               {{- __vipgossip_failures if __vipgossip_down else '' }}
               {{ __vipgossip_outage if __vipgossip_unserved | default([]) else __vipgossip_status }}
               {{- __vipgossip_jobs if __vipgossip_finished else '' }}
@@ -396,6 +411,11 @@
               | list }}"
             __vipgossip_finished: "{{ __vipgossip_restores | map(attribute='finished') | flatten
               | unique | list }}"
+            __vipgossip_bare: "{{ ansible_play_hosts_all | map('extract', hostvars)
+              | selectattr('__vipgossip_is_back', 'defined') | rejectattr('__vipgossip_is_back')
+              | selectattr('__vipgossip_old_runs') | map(attribute='inventory_hostname') | list }}"
+            __vipgossip_without: " But keepalived has not started on
+              {{ __vipgossip_bare | join(', ') }}: see 'journalctl -u keepalived' there."
             __vipgossip_failures: " These units have not started:
               {{ __vipgossip_down | join(', ') }}."
             __vipgossip_jobs: " These units have ended by themselves, and were not started again:

@@ -28,6 +28,8 @@ NOTIFY = re.compile(r"notify(_(master|backup|fault|stop|deleted|master_rx_lower_
                     r"|(vrrp_|lvs_)?notify_fifo_script")
 ADDRESS_BLOCK = re.compile(r"\bvirtual_ipaddress(?:_excluded)?\s*\{([^}]*)")
 USE_FILE = re.compile(r"\0(?:-[a-zA-Z]*?f\0?|--use-file[=\0])([^\0]+)")
+ONLY_CHECK = re.compile(r"\0(-[a-zA-Z]*C[a-zA-Z]*|--check)\0")
+VRRP = re.compile(r"\0(-[a-zA-Z]*P[a-zA-Z]*|--vrrp)\0")
 INCLUDE = re.compile(r"include[rmwba]?")
 WORD = re.compile(r'"[^"]*"|[#!].*|[^\s"#!]+')
 
@@ -103,6 +105,9 @@ def may_be_one_of(word: str, addresses: List[str]) -> bool:
 
 def may_take(pid: str, addresses: List[str]) -> bool:
     """Returns False for a keepalived that only balances load, or that has other addresses."""
+    options = read(f"/proc/{pid}/cmdline")
+    if ONLY_CHECK.search(options) and not VRRP.search(options):
+        return False
     lines = [words for _, words in read_configuration(pid, f"/proc/{pid}/root")]
     text = "\n".join(" ".join(words) for words in lines if words)
     return None in lines or any(

@@ -10,11 +10,14 @@
   changed_when: false
   failed_when: false
 
+# The rollback after the switch has stopped vipgossipd, so it must go on even if this fails.
 - name: Start keepalived where it ran before
   ansible.builtin.systemd:
     name: keepalived
     state: started
     enabled: "{{ __vipgossip_enables | default(omit) }}"
+  register: __vipgossip_started
+  ignore_errors: "{{ __vipgossip_enables | default(false) }}"
   when: __vipgossip_old_runs
 
 - name: Start the units that ran before

@@ -160,6 +160,20 @@ def test_prepare_names_other_ties_and_goes_on(make_hosts):
     assert hosts.server() == "n1"
 
 
+def test_a_keepalived_that_is_started_again_is_not_called_stopped(make_hosts):
+    hosts = make_hosts()
+    hosts.put(f"{UNITS}/app.service", f"[Unit]\nUpholds=keepalived.service\n{SLEEPER}")
+    hosts.start(command="systemctl start app")
+    hosts.master.shell(PREPARE)
+    for host, command, code in ((hosts.backup, PREPARE, 0),
+                                (hosts.master, "vipgossip migrate finish", 1)):
+        said = host.shell(command, (code,))
+        assert "has started again" in said and "has stopped" not in said
+        host.shell(f"sed -i /Upholds/d {UNITS}/app.service && systemctl daemon-reload")
+        assert "has stopped" in host.shell(command) and not host.runs("keepalived")
+    hosts.wait_served("n1")
+
+
 @pytest.mark.parametrize("command", ("systemd-run --scope keepalived",
                                      "systemctl enable --now ha.service"))
 def test_a_keepalived_outside_its_unit_is_refused_and_the_remedy_works(make_hosts, command):

@@ -77,6 +77,15 @@ bool keepalived_has_unit(void)
     return !has_property("LoadState", "not-found");
 }
 
+bool keepalived_is_up(const char *name)
+{
+    const struct unit unit = unit_show(name);
+    const bool ret = unit_is_up(&unit);
+
+    unit_free(unit);
+    return ret;
+}
+
 bool keepalived_is_stopping(void)
 {
     return has_property("ActiveState", "deactivating");
@@ -158,8 +167,8 @@ static struct advice_text advise_stopping(long pid)
     return ret;
 }
 
-/* Returns true if `pid` is 0, and false after a message about that keepalived. */
-static bool accept_outsider(long pid, FILE *err)
+/* Returns true if `pid` is 0. Otherwise reports that this keepalived is not in the unit `name`. */
+static bool accept_outsider(long pid, const char *name, FILE *err)
 {
     return pid == 0 ||
            CLI_FAIL(false, err,
@@ -170,14 +179,14 @@ static bool accept_outsider(long pid, FILE *err)
                     "enable that unit. Otherwise the next step can stop your service for good.\n"
                     "%s. Do that on the backups first, and on the master once they are prepared, "
                     "because its VIPs then move.",
-                    pid, keepalived_unit(), advise_stopping(pid).text);
+                    pid, name, advise_stopping(pid).text);
 }
 
 /* systemctl reports success for a keepalived that it has not started, and leaves it running. */
 static bool is_in_its_unit(const struct unit *unit, const struct conf *conf, FILE *err)
 {
     return unit->properties == NULL || unit_is_up(unit) ||
-           accept_outsider(find_processes(conf).manager, err);
+           accept_outsider(find_processes(conf).manager, keepalived_unit(), err);
 }
 
 bool keepalived_can_stop(const struct conf *conf, FILE *err)
@@ -192,14 +201,17 @@ bool keepalived_can_stop(const struct conf *conf, FILE *err)
 
 /* A running unit may own a keepalived outside its control group, as with `docker run`, so only the
  * stop shows whether it does. */
-bool keepalived_confirm_stop(const struct conf *conf, FILE *err)
+bool keepalived_confirm_stop(const char *name, const struct conf *conf, FILE *err)
 {
     const int64_t end_ms = clock_now_ms() + EXIT_MS;
     long pid;
 
-    while ((pid = find_processes(conf).certain) != 0 && clock_now_ms() < end_ms)
+    while ((pid = find_processes(conf).certain) != 0 && !keepalived_is_up(name)) {
+        if (clock_now_ms() >= end_ms)
+            return accept_outsider(pid, name, err);
         (void)poll(NULL, 0, POLL_MS);
-    return accept_outsider(pid, err);
+    }
+    return true;
 }
 
 void keepalived_warn(const struct conf *conf, FILE *err)

@@ -8,11 +8,15 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Returns the name of keepalived's unit on this host. */
+/* Returns the name of keepalived's unit on this host. On a host with two such units, the result
+ * changes when one of them is stopped and disabled. */
 const char *keepalived_unit(void);
 
 /* Returns true unless systemd reports that keepalived has neither a unit nor an init script. */
 bool keepalived_has_unit(void);
+
+/* Returns true if the unit of that name is running, starting or stopping. */
+bool keepalived_is_up(const char *name);
 
 /* Returns true while systemd is stopping keepalived's unit. */
 bool keepalived_is_stopping(void);
@@ -28,8 +32,8 @@ bool keepalived_only_balances(const struct conf *conf);
 bool keepalived_can_stop(const struct conf *conf, FILE *err);
 
 /* Returns false, after printing the cause and its fix, if a keepalived that has one of the VIPs in
- * its configuration outlives the stop of keepalived's unit. */
-bool keepalived_confirm_stop(const struct conf *conf, FILE *err);
+ * its configuration goes on running while the unit of that name is stopped. */
+bool keepalived_confirm_stop(const char *name, const struct conf *conf, FILE *err);
 
 /* Warns of what ends with keepalived although import cannot convert it. */
 void keepalived_warn(const struct conf *conf, FILE *err);

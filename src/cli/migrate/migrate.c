@@ -57,6 +57,10 @@
 #define READY_MS     90000 /* exceeds the maximum timeout of a check */
 #define TAKEOVER_MS  3000
 
+#define RESTARTED                                                                               \
+    "has started again.\nRemove what starts it (another unit, cron or monit), and repeat this " \
+    "command"
+
 static bool wait_until(struct migration *self, bool (*predicate)(const struct snapshot *facts),
                        int limit_ms)
 {
@@ -213,7 +217,22 @@ static bool report_balancer(const struct migration *self)
 
 static bool stop_keepalived(const struct migration *self)
 {
-    return migration_stop_keepalived(self) && keepalived_confirm_stop(&self->conf, self->err);
+    return migration_stop_keepalived(self) &&
+           keepalived_confirm_stop(self->keepalived, &self->conf, self->err);
+}
+
+static void report_prepared(const struct migration *self)
+{
+    const char *state = "was a backup here and has stopped";
+
+    if (is_master(self))
+        state = "still serves on this host";
+    else if (keepalived_is_up(self->keepalived))
+        state = "was a backup here, but " RESTARTED;
+    (void)fprintf(self->out,
+                  "vipgossipd is running; keepalived %s.\n"
+                  "When every host is prepared, run 'vipgossip migrate finish' on each.\n",
+                  state);
 }
 
 static bool prepare(struct migration *self)
@@ -241,11 +260,7 @@ static bool prepare(struct migration *self)
         end_drains(self);
         return false;
     }
-    (void)fprintf(self->out,
-                  "vipgossipd is running; keepalived %s.\n"
-                  "When every host is prepared, run 'vipgossip migrate finish' on each.\n",
-                  is_master(self) ? "still serves on this host"
-                                  : "was a backup here and has stopped");
+    report_prepared(self);
     return true;
 }
 
@@ -306,6 +321,8 @@ static bool take_over(struct migration *self)
     /* The watcher does this too, but it may have been stopped. */
     if (!progress_awaits_routed(self->facts))
         end_drains(self);
+    if (keepalived_is_up(self->keepalived))
+        return CLI_FAIL(false, self->err, "keepalived " RESTARTED ".");
     return wait_until(self, is_complete, TAKEOVER_MS) ||
            CLI_FAIL(false, self->err,
                     "keepalived has stopped, but the cluster does not hold every VIP.\nSee "

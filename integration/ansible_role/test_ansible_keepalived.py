@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """from-keepalived.yml, by a real ansible over ssh, on hosts with a systemd that runs keepalived.
-Run by `scripts/test --long ansible`."""
+Run by `scripts/test --long playbook`."""
 import re
 import subprocess
 import threading
@@ -10,7 +10,7 @@ import pytest
 
 from lab import ansible, network
 
-pytestmark = [pytest.mark.long, pytest.mark.xdist_group("keepalived")]
+pytestmark = pytest.mark.long
 VIP = ansible.VIP
 CROSS = "10.77.0.101"  # n2 is its master, and n1 its backup
 OLD = """vrrp_instance vip{number} {{

@@ -275,5 +275,13 @@ def test_an_upgrade_keeps_the_boot_order_and_a_removal_deletes_it(three, package
     assert done.returncode == 0, done.stdout
     install(three, packages[1])
     assert three.run("is-enabled", "vipgossip-boot-order").strip() == "enabled"
+    # Stands in for the watcher of a migration that has not finished.
+    (three.root / "etc/systemd/system/vipgossip-migrate.service").write_text(
+        "[Service]\nType=exec\nExecStart=/bin/sleep infinity\n"
+        "[Install]\nWantedBy=vipgossipd.service\n")
+    three.run("enable", "--now", "vipgossip-migrate")
+    assert "sleep" in programs(three)
     apt(three, "remove", "vipgossip")
-    assert not [path for path in files(three) if "vipgossip-boot-order" in path]
+    assert "sleep" not in programs(three)
+    assert not [path for path in files(three)
+                if re.search(r"vipgossip-(boot-order|migrate)|vipgossipd\.service\.wants", path)]

@@ -123,7 +123,7 @@ def list_units(host):
 
 def test_a_second_run_changes_nothing_and_a_rollback_leaves_nothing(make_hosts):
     hosts = make_hosts()
-    hosts.start(NOTIFY, START)
+    hosts.start(NOTIFY)
     before = [list_units(host) for host in hosts.all]
     said = hosts.master.shell(PREPARE)
     assert re.findall("Wrote.*", said) == [

@@ -58,23 +58,18 @@ static struct processes find_processes(const struct conf *conf)
     return ret;
 }
 
-const char *keepalived_unit(void)
+static bool has_property(const char *name, const char *key, const char *value)
 {
-    return unit_choose_keepalived("systemctl");
-}
-
-static bool has_property(const char *key, const char *value)
-{
-    const struct unit unit = unit_show(keepalived_unit());
+    const struct unit unit = unit_show(name);
     const bool ret = unit_has(&unit, key, value);
 
     unit_free(unit);
     return ret;
 }
 
-bool keepalived_has_unit(void)
+bool keepalived_has_unit(const char *name)
 {
-    return !has_property("LoadState", "not-found");
+    return !has_property(name, "LoadState", "not-found");
 }
 
 bool keepalived_is_up(const char *name)
@@ -86,9 +81,9 @@ bool keepalived_is_up(const char *name)
     return ret;
 }
 
-bool keepalived_is_stopping(void)
+bool keepalived_is_stopping(const char *name)
 {
-    return has_property("ActiveState", "deactivating");
+    return has_property(name, "ActiveState", "deactivating");
 }
 
 bool keepalived_balances(const struct conf *conf)
@@ -182,21 +177,16 @@ static bool accept_outsider(long pid, const char *name, FILE *err)
                     pid, name, advise_stopping(pid).text);
 }
 
-/* systemctl reports success for a keepalived that it has not started, and leaves it running. */
-static bool is_in_its_unit(const struct unit *unit, const struct conf *conf, FILE *err)
+bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)
 {
-    return unit->properties == NULL || unit_is_up(unit) ||
-           accept_outsider(find_processes(conf).manager, keepalived_unit(), err);
-}
-
-bool keepalived_can_stop(const struct conf *conf, FILE *err)
-{
-    const struct unit unit = unit_show(keepalived_unit());
+    const struct unit unit = unit_show(name);
     const bool is_untied = ties_allow_stop(&unit, err);
-    const bool ret = is_in_its_unit(&unit, conf, err) && is_untied;
+    /* systemctl reports success for a keepalived that it has not started, and leaves it running. */
+    const bool is_in_its_unit = unit.properties == NULL || unit_is_up(&unit) ||
+                                accept_outsider(find_processes(conf).manager, name, err);
 
     unit_free(unit);
-    return ret;
+    return is_untied && is_in_its_unit;
 }
 
 /* A running unit may own a keepalived outside its control group, as with `docker run`, so only the
@@ -214,9 +204,9 @@ bool keepalived_confirm_stop(const char *name, const struct conf *conf, FILE *er
     return true;
 }
 
-void keepalived_warn(const struct conf *conf, FILE *err)
+void keepalived_warn(const char *name, const struct conf *conf, FILE *err)
 {
-    const struct unit unit = unit_show(keepalived_unit());
+    const struct unit unit = unit_show(name);
     const struct processes all = find_processes(conf);
 
     ties_warn(&unit, err);
@@ -278,9 +268,9 @@ static bool unit_can_start(const struct unit *unit, FILE *err)
     return true;
 }
 
-bool keepalived_can_start(const struct conf *conf, FILE *err)
+bool keepalived_can_start(const char *name, const struct conf *conf, FILE *err)
 {
-    const struct unit unit = unit_show(keepalived_unit());
+    const struct unit unit = unit_show(name);
     const struct processes all = find_processes(conf);
     bool ret = unit_can_start(&unit, err);
 
@@ -294,9 +284,9 @@ bool keepalived_can_start(const struct conf *conf, FILE *err)
 
 /* An active unit without a keepalived process may still be starting a container. The unit of an
  * init script, however, stays active after keepalived has exited. */
-bool keepalived_has_failed(const struct conf *conf)
+bool keepalived_has_failed(const char *name, const struct conf *conf)
 {
-    const struct unit unit = unit_show(keepalived_unit());
+    const struct unit unit = unit_show(name);
     const struct processes all = find_processes(conf);
     const bool may_be_starting =
         !all.is_running && !unit_is_init_script(&unit) &&
@@ -308,9 +298,8 @@ bool keepalived_has_failed(const struct conf *conf)
 
 /* `enable --now` neither starts an init script, nor makes a running load balancer read its restored
  * configuration. */
-struct advice_text keepalived_start_command(const struct conf *conf)
+struct advice_text keepalived_start_command(const char *name, const struct conf *conf)
 {
-    const char *name = keepalived_unit();
     const struct unit unit = unit_show(name);
     const bool is_plain = !unit_is_init_script(&unit) && !keepalived_balances(conf);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* keepalived: whether this host's keepalived can be stopped, and whether it can be started. */
+/* keepalived: whether this host's keepalived can be stopped, and whether it can be started.
+ * `name` is the name of its unit. */
 #pragma once
 
 #include "conf/conf.h"
@@ -8,18 +9,14 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* Returns the name of keepalived's unit on this host. On a host with two such units, the result
- * changes when one of them is stopped and disabled. */
-const char *keepalived_unit(void);
-
 /* Returns true unless systemd reports that keepalived has neither a unit nor an init script. */
-bool keepalived_has_unit(void);
+bool keepalived_has_unit(const char *name);
 
-/* Returns true if the unit of that name is running, starting or stopping. */
+/* Returns true if keepalived's unit is running, starting or stopping. */
 bool keepalived_is_up(const char *name);
 
 /* Returns true while systemd is stopping keepalived's unit. */
-bool keepalived_is_stopping(void);
+bool keepalived_is_stopping(const char *name);
 
 /* Returns true if a running keepalived has a virtual_server. */
 bool keepalived_balances(const struct conf *conf);
@@ -29,21 +26,21 @@ bool keepalived_only_balances(const struct conf *conf);
 
 /* Returns false, after printing each cause and its fix, if stopping keepalived's unit would
  * certainly do harm, or would leave keepalived running. */
-bool keepalived_can_stop(const struct conf *conf, FILE *err);
+bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err);
 
 /* Returns false, after printing the cause and its fix, if a keepalived that has one of the VIPs in
- * its configuration goes on running while the unit of that name is stopped. */
+ * its configuration goes on running while keepalived's unit is stopped. */
 bool keepalived_confirm_stop(const char *name, const struct conf *conf, FILE *err);
 
 /* Warns of what ends with keepalived although import cannot convert it. */
-void keepalived_warn(const struct conf *conf, FILE *err);
+void keepalived_warn(const char *name, const struct conf *conf, FILE *err);
 
 /* Returns false, after printing the cause and its fix, if starting keepalived certainly would not
  * serve the VIPs. */
-bool keepalived_can_start(const struct conf *conf, FILE *err);
+bool keepalived_can_start(const char *name, const struct conf *conf, FILE *err);
 
 /* Returns true if a keepalived that was just started has ended, or manages none of the VIPs. */
-bool keepalived_has_failed(const struct conf *conf);
+bool keepalived_has_failed(const char *name, const struct conf *conf);
 
 /* Returns the shell command that makes keepalived serve, now and after a boot. */
-struct advice_text keepalived_start_command(const struct conf *conf);
+struct advice_text keepalived_start_command(const char *name, const struct conf *conf);

@@ -41,6 +41,7 @@
 #include "doctor/command.h"
 #include "host/host.h"
 #include "ipc/control.h"
+#include "shared/unit.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -110,7 +111,7 @@ static bool can_prepare(struct migration *self)
     (void)migration_refresh_status(self);
     const bool can_run = doctor_accept_programs(&self->conf, self->facts, self->err);
 
-    return (keepalived_can_stop(&self->conf, self->err) && can_run) ||
+    return (keepalived_can_stop(self->keepalived, &self->conf, self->err) && can_run) ||
            CLI_FAIL(false, self->err,
                     "nothing has been changed. Fix the above, and repeat this command.");
 }
@@ -241,7 +242,7 @@ static bool prepare(struct migration *self)
         return report_balancer(self);
     if (!can_prepare(self))
         return false;
-    keepalived_warn(&self->conf, self->err);
+    keepalived_warn(self->keepalived, &self->conf, self->err);
     self->reports_migration = true;
     if (!install_key(self) || !drain_routed_vips(self) ||
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") ||
@@ -306,7 +307,7 @@ static bool watch(struct migration *self)
         (void)wait_until(self, progress_has_holders, TAKEOVER_MS);
     end_drains(self);
     /* The notify scripts run once the migration has ended, so keepalived must be gone by then. */
-    while (keepalived_is_stopping())
+    while (keepalived_is_stopping(self->keepalived))
         (void)poll(NULL, 0, IDLE_POLL_MS);
     migration_notify(self, CONTROL_MIGRATED);
     return true;
@@ -402,8 +403,8 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
     self->out = invocation->streams.out;
     self->err = invocation->streams.err;
     self->socket = invocation->socket_is_given ? invocation->socket : self->conf.control_socket;
-    self->keepalived = keepalived_unit();
-    self->has_unit = keepalived_has_unit();
+    self->keepalived = unit_choose_keepalived("systemctl");
+    self->has_unit = keepalived_has_unit(self->keepalived);
     self->facts = snapshot_parse(NULL);
     if (conf_read_file(CONF_FILE_DEFAULT, NULL, &self->conf, &error) == 0)
         is_done = self->facts != NULL && step(self);

@@ -33,7 +33,7 @@ static bool start_keepalived(const struct migration *self, int wait_ms)
     if (!RUN(self, "systemctl", verb, self->keepalived))
         return false;
     (void)poll(NULL, 0, wait_ms);
-    return !keepalived_has_failed(&self->conf);
+    return !keepalived_has_failed(self->keepalived, &self->conf);
 }
 
 static bool stop_daemon(const struct migration *self)
@@ -78,12 +78,12 @@ bool rollback_run(struct migration *self)
     const bool is_watched = watcher_exists(self);
     /* keepalived on another host may still have a routed VIP. */
     const bool stays_drained = is_watched && progress_awaits_routed(self->facts);
-    const struct advice_text start = keepalived_start_command(&self->conf);
+    const struct advice_text start = keepalived_start_command(self->keepalived, &self->conf);
     char path[PATH_MAX];
 
     /* Only the last host refuses. The others print the message and go on, because a node that was
      * added later may never have had keepalived. */
-    if (!keepalived_can_start(&self->conf, self->err) && is_last)
+    if (!keepalived_can_start(self->keepalived, &self->conf, self->err) && is_last)
         return report_no_rollback(self);
     if (is_watched)
         watcher_stop(self);

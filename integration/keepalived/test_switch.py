@@ -278,6 +278,15 @@ def test_the_snap_is_migrated_and_rolled_back(make_hosts):
     hosts.wait_served("n2")
 
 
+def test_the_steps_that_restore_load_balancing_name_the_unit_of_the_snap(make_hosts):
+    hosts = make_hosts()
+    install_snap(hosts)
+    hosts.start(command=f"systemctl enable --now {SNAP}")
+    # The running keepalived does not read this, so the kernel needs no IPVS.
+    hosts.master.shell(f"printf 'virtual_server {switch_hosts.VIP} 81 {{\\n}}\\n' >>{CONF}")
+    assert f"Run 'systemctl enable --now {SNAP}'." in hosts.migrate()
+
+
 @pytest.mark.parametrize("unit", ("systemctl enable keepalived", "systemctl start keepalived"),
                          ids=("enabled", "active"))
 def test_the_snap_beside_another_unit_is_refused_and_the_remedy_works(make_hosts, unit):

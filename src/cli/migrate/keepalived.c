@@ -214,9 +214,12 @@ void keepalived_warn(const char *name, const struct conf *conf, FILE *err)
     if (all.balances && all.manager != 0)
         cli_error(err,
                   "warning: keepalived has a virtual_server, and balancing ends with the "
-                  "migration.\nIf you need it, " BALANCING_WHEN "\n  - %s\n  - %s\n  - %s\n  - %s",
-                  BALANCING_BACK_UP, BALANCING_REMOVE_SECTIONS, BALANCING_REMOVE_STOPS,
-                  BALANCING_START);
+                  "migration.\nIf you need it, " BALANCING_WHEN "\n"
+                  "  - " BALANCING_BACK_UP "\n"
+                  "  - " BALANCING_REMOVE_SECTIONS "\n"
+                  "  - " BALANCING_REMOVE_STOPS "\n"
+                  "  - " BALANCING_START("%s"),
+                  name);
 }
 
 /* --- starting --- */
@@ -247,18 +250,18 @@ static bool is_plain_path(const char *path)
     return path[0] == '/' && strpbrk(path, "$%`") == NULL;
 }
 
-static bool unit_can_start(const struct unit *unit, FILE *err)
+static bool unit_can_start(const char *name, const struct unit *unit, FILE *err)
 {
-    const char *name = unit_get(unit, "Id");
+    const char *id = unit_get(unit, "Id");
     struct unit_word path;
     struct stat status;
 
     if (unit_has(unit, "LoadState", "masked"))
-        return CLI_FAIL(false, err, "%s is masked.\nRun 'systemctl unmask keepalived'.", name);
+        return CLI_FAIL(false, err, "%s is masked.\nRun 'systemctl unmask %s'.", id, name);
     if (unit_has(unit, "LoadState", "not-found"))
-        return CLI_FAIL(false, err, "%s does not exist.\nInstall keepalived.", name);
+        return CLI_FAIL(false, err, "%s does not exist.\nInstall keepalived.", id);
     if (unit->properties != NULL && !unit_has(unit, "LoadState", "loaded"))
-        return CLI_FAIL(false, err, "systemd cannot load %s.\nSee 'systemctl status keepalived'.",
+        return CLI_FAIL(false, err, "systemd cannot load %s.\nSee 'systemctl status %s'.", id,
                         name);
     if (find_program(unit, &path) && is_plain_path(path.text) && access(path.text, X_OK) < 0)
         return CLI_FAIL(false, err, "%s does not exist.\nInstall keepalived.", path.text);
@@ -272,7 +275,7 @@ bool keepalived_can_start(const char *name, const struct conf *conf, FILE *err)
 {
     const struct unit unit = unit_show(name);
     const struct processes all = find_processes(conf);
-    bool ret = unit_can_start(&unit, err);
+    bool ret = unit_can_start(name, &unit, err);
 
     if (ret && unit_is_up(&unit) && all.is_running && all.manager == 0)
         ret = CLI_FAIL(false, err,

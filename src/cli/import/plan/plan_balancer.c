@@ -136,7 +136,7 @@ static void note_balancing(struct plan *plan, const struct statement *section)
     note_step(&what.steps, BALANCING_REMOVE_SECTIONS);
     if (advice_has_mention(plan))
         note_step(&what.steps, BALANCING_REMOVE_STOPS);
-    note_step(&what.steps, BALANCING_START);
+    note_step(&what.steps, BALANCING_START("keepalived"));
     note_add(plan->notes, &what,
              "%s: not converted, because vipgossip does no load balancing. Balancing ends with the "
              "migration. If you need it, set up HAProxy first, or " BALANCING_WHEN,

@@ -8,4 +8,4 @@
 #define BALANCING_BACK_UP         "Back up /etc/keepalived and its scripts. A rollback needs them."
 #define BALANCING_REMOVE_SECTIONS "Remove the vrrp_instance and vrrp_sync_group sections."
 #define BALANCING_REMOVE_STOPS    "Remove the commands that stop keepalived from your scripts."
-#define BALANCING_START           "Run 'systemctl enable --now keepalived'."
+#define BALANCING_START(unit)     "Run 'systemctl enable --now " unit "'."

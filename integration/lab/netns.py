@@ -156,7 +156,19 @@ def processes(*names):
 def remove(names):
     """With every process inside."""
     empty(*names)
+    for name in names:
+        delete_bridges(name)
     batch("del", names, "-force", check=False)
+
+
+def delete_bridges(name: str) -> None:
+    """The kernel deletes a bridge in some 20 ms, under the RTNL lock that all namespaces share. It
+    would clean up all removed namespaces in one go, and the daemons of other tests could then add
+    no address for half a second. With one request for each bridge, they get the lock in between."""
+    listed = run("ip", "-n", name, "-j", "link", "show", "type", "bridge", check=False)
+    lines = [f"link del dev {link['ifname']}\n" for link in json.loads(listed or "[]") if link]
+    if lines:
+        run("ip", "-n", name, "-force", "-batch", "-", stdin="".join(lines), check=False)
 
 
 def empty(*names):

@@ -58,6 +58,16 @@ def test_a_namespace_inherits_no_setting_of_the_host(monkeypatch):
         assert set(net.hosts["n1"].ns.run("cat", *files).split()) == {"0"}
 
 
+def test_a_removed_namespace_leaves_no_bridge_for_the_kernel_to_clean_up(lab):
+    ns = lab.hosts["n1"].ns
+    ns.ip("link add left0 up type bridge", "link add left1 type bridge",
+          "link set eth0 master left0")
+    with open(netns.RUN / ns.name, "rb") as kept:  # the open file postpones the cleanup
+        ns.remove()
+        links = netns.run("nsenter", f"--net=/proc/{os.getpid()}/fd/{kept.fileno()}", "ip", "link")
+    assert "eth0" in links and "left" not in links
+
+
 def wait_holders(watched, names, address=ADDRESS):
     deadline = time.monotonic() + 5
     while watched.holders(address) != names:

@@ -28,14 +28,20 @@ static void test_the_program_of_the_snap_counts_and_an_exporter_does_not(void **
     expect(patient, doctor_other_daemons, DOCTOR_OK, "keepalived is running (pid 812)", "");
 }
 
+static void lay_process(const struct patient *patient, const char *name, const char *program)
+{
+    char path[sizeof(patient->root) + 32];
+
+    lay(patient, "/proc/812/comm", name);
+    (void)snprintf(path, sizeof(path), "%s/proc/812/exe", patient->root);
+    assert_int_equal(symlink(program, path), 0);
+}
+
 static void test_a_renamed_process_is_found_by_its_program(void **state)
 {
     const struct patient *patient = *state;
-    char path[sizeof(patient->root) + 32];
 
-    lay(patient, "/proc/812/comm", "vrrp-main\n");
-    (void)snprintf(path, sizeof(path), "%s/proc/812/exe", patient->root);
-    assert_int_equal(symlink("/usr/sbin/keepalived (deleted)", path), 0);
+    lay_process(patient, "vrrp-main\n", "/usr/sbin/keepalived (deleted)");
     assert_int_equal(doctor_find_process(&patient->doctor, "keepalived"), 812);
 }
 
@@ -43,11 +49,8 @@ static void test_a_renamed_process_is_found_by_its_program(void **state)
 static void test_other_programs_are_found_by_their_exact_name(void **state)
 {
     const struct patient *patient = *state;
-    char path[sizeof(patient->root) + 32];
 
-    lay(patient, "/proc/812/comm", "mariadbd-10\n");
-    (void)snprintf(path, sizeof(path), "%s/proc/812/exe", patient->root);
-    assert_int_equal(symlink("/usr/sbin/mariadbd", path), 0);
+    lay_process(patient, "mariadbd-10\n", "/usr/sbin/mariadbd");
     assert_int_equal(doctor_find_process(&patient->doctor, "mariadbd"), 0);
 }
 

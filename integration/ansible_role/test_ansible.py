@@ -29,8 +29,8 @@ table inet filter {
 # What inventory.example calls node-1 and node-2, and where Ansible runs.
 EXAMPLE = {"n1": "192.168.4.1", "n2": "192.168.4.2", "client": "192.168.4.9"}
 # What `vipgossip migrate` writes, and the units that want them.
-UNITS_OF_MIGRATE = {"vipgossip-boot-order.service": "multi-user.target",
-                    "vipgossip-migrate.service": "vipgossipd.service"}
+MIGRATION_UNITS = {"vipgossip-boot-order.service": "multi-user.target",
+                   "vipgossip-migrate.service": "vipgossipd.service"}
 # Each playbook runs with both versions. What the daemons then do does not depend on the version.
 # Both marks have to share the parameters: pytest keeps a fixture only for the identical object.
 VERSIONS = [pytest.param(name, marks=pytest.mark.xdist_group(name)) for name in ansible.VERSIONS]
@@ -171,7 +171,7 @@ def test_node_comes_and_goes_and_the_vip_stays(fleet):
     good(fleet.play("deploy", inventory=four))
     fleet.settle(nodes=("n1", "n2", "n3", "n4"))
     left = fleet.hosts["n4"]
-    for unit, wanted_by in UNITS_OF_MIGRATE.items():
+    for unit, wanted_by in MIGRATION_UNITS.items():
         left.path(f"etc/systemd/system/{unit}").write_text(
             f"[Service]\nExecStart=/bin/true\n[Install]\nWantedBy={wanted_by}\n")
         assert left.call("systemctl", "enable", unit).returncode == 0
@@ -182,7 +182,7 @@ def test_node_comes_and_goes_and_the_vip_stays(fleet):
                  "usr/local/libexec/vipgossip", "var/cache/vipgossip"):
         assert not left.path(name).exists(), name
     units = left.run("/etc/systemd/system", program="find")
-    assert not any(unit in units for unit in UNITS_OF_MIGRATE), units
+    assert not any(unit in units for unit in MIGRATION_UNITS), units
     assert left.call("id", "vipgossip").returncode != 0
 
 

@@ -162,9 +162,9 @@ def remove(names):
 
 
 def delete_bridges(name: str) -> None:
-    """The kernel deletes a bridge in some 20 ms, under the RTNL lock that all namespaces share. It
-    would clean up all removed namespaces in one go, and the daemons of other tests could then add
-    no address for half a second. With one request for each bridge, they get the lock in between."""
+    """The kernel holds the RTNL lock, which all namespaces share, while it deletes a bridge. It
+    cleans up removed namespaces in one batch, which can block the daemons of other tests for half a
+    second. With one request for each bridge, those daemons get the lock in between."""
     listed = run("ip", "-n", name, "-j", "link", "show", "type", "bridge", check=False)
     lines = [f"link del dev {link['ifname']}\n" for link in json.loads(listed or "[]") if link]
     if lines:

@@ -46,7 +46,7 @@ static bool report_no_rollback(const struct migration *self)
     return CLI_FAIL(false, self->err,
                     "vipgossipd keeps serving on this host. Fix the above, and repeat this "
                     "command.\nUntil then, run 'systemctl enable --now vipgossipd' on the other "
-                    "hosts, or there is no failover.\nIf you give up the rollback, also run "
+                    "hosts, or there is no failover.\nIf you abandon the rollback, also run "
                     "'vipgossip migrate prepare' on those hosts, to restore their boot order.");
 }
 

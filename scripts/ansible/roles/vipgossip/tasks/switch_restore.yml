@@ -10,7 +10,8 @@
   changed_when: false
   failed_when: false
 
-# The rollback after the switch has stopped vipgossipd, so it must go on even if this fails.
+# In a rollback after the switch, vipgossipd may have stopped already, so the play must continue
+# even if this task fails.
 - name: Start keepalived where it ran before
   ansible.builtin.systemd:
     name: keepalived

@@ -9,7 +9,7 @@ vg_library(import
           container/container_value.c container/container_yaml.c container/document.c
           keepalived/expand.c keepalived/keyword.c keepalived/model.c keepalived/timers.c
           keepalived/tree.c
-          base/arena.c base/input.c base/local_host.c base/note.c base/value.c
+          base/arena.c base/default_file.c base/input.c base/local_host.c base/note.c base/value.c
   LINK vg_conf vg_script vg_servers vg_shared)
 
 if(TARGET PkgConfig::YAML)

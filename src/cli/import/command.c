@@ -44,6 +44,7 @@
  * base/: what the other parts share
  *   note              what import reports about its input
  *   local_host        facts about the host that import runs on
+ *   default_file      where keepalived looks for its configuration
  *   input             reads files, and finds included ones
  *   value             numbers, addresses and placeholders in text
  *   arena             memory
@@ -52,6 +53,7 @@
 
 #include "container/container_file.h"
 #include "container/container_hosts.h"
+#include "import/survey.h"
 #include "keepalived/expand.h"
 #include "keepalived/keyword.h"
 #include "plan/advice.h"
@@ -394,9 +396,11 @@ enum import_result import_files(const struct import_file *files, size_t count, F
 
 int import_command(const struct invocation *invocation)
 {
-    struct import_file files[OPERANDS_MAX] = {{.name = "/etc/keepalived/keepalived.conf"}};
+    char own[PATH_MAX];
+    struct import_file files[OPERANDS_MAX] = {{.name = own}};
     const size_t count = invocation->operand_count > 0 ? invocation->operand_count : 1;
 
+    survey_find_file("", 0, own);
     for (size_t i = 0; i < invocation->operand_count; i++) {
         const char *name = invocation->operands[i];
 

@@ -1,36 +1,55 @@
 // SPDX-License-Identifier: MIT
 #include "import/survey.h"
 
+#include "base/default_file.h"
 #include "base/local_host.h"
 #include "keepalived/expand.h"
 #include "keepalived/model.h"
+#include "keepalived/timers.h"
 
 #include "servers/running.h"
 
-#include <limits.h>
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-#define DEFAULT_FILE "/etc/keepalived/keepalived.conf"
-#define LOCAL_FILE   "/usr/local" DEFAULT_FILE /* a build from source reads this one first */
-
-static void add_members(struct survey *survey, const struct member *members,
+/* Returns true if one of the members is a VIP of ours, or may be one. */
+static bool add_members(struct survey *survey, const struct member *members,
                         const struct conf *conf)
 {
+    bool ret = false;
+
     for (const struct member *one = members; one != NULL; one = one->next) {
-        survey->has_vip |= one->is_address && conf_has_vip_address(conf, &one->value.ip);
-        survey->may_hold_vip |= !one->is_address || survey->has_vip;
+        const bool is_vip = one->is_address && conf_has_vip_address(conf, &one->value.ip);
+
+        survey->has_vip |= is_vip;
+        ret |= is_vip || !one->is_address;
     }
+    return ret;
+}
+
+static void add_instance(struct survey *survey, const struct host *host,
+                         const struct instance *instance, const struct conf *conf)
+{
+    const bool is_advertised = add_members(survey, instance->addresses, conf);
+    const bool is_excluded = add_members(survey, instance->excluded_addresses, conf);
+    const struct timers timers = timers_compute(instance, &host->globals);
+
+    if (!is_advertised && !is_excluded)
+        return;
+    survey->may_hold_vip = true;
+    survey->advert_ms = value_max(survey->advert_ms, timers.advert_ms);
+    survey->master_down_ms = value_max(survey->master_down_ms, timers.master_down_ms);
 }
 
 static void add_host(struct survey *survey, const struct host *host, const struct conf *conf)
 {
-    for (const struct instance *one = host->instances; one != NULL; one = one->next) {
-        add_members(survey, one->addresses, conf);
-        add_members(survey, one->excluded_addresses, conf);
-    }
+    for (const struct instance *one = host->instances; one != NULL; one = one->next)
+        add_instance(survey, host, one, conf);
     for (const struct statement *one = host->root->child; one != NULL; one = one->next)
         survey->balances |= strcmp(one->words[0], "virtual_server") == 0;
+    survey->startup_delay_ms = host->globals.startup_delay_ms;
+    survey->delay_after_boot_ms = host->globals.delay_after_boot_ms;
 }
 
 static void add_file(struct survey *survey, struct arena *arena, const char *path, const char *id,
@@ -55,14 +74,6 @@ static void add_file(struct survey *survey, struct arena *arena, const char *pat
     survey->may_hold_vip |= note_exists(&notes, NOTE_REVIEW) || expand.is_too_long;
 }
 
-/* Returns the directory that the process sees as /, which differs in a container. */
-static const char *find_root(struct arena *arena, const char *root, long pid)
-{
-    const char *own = arena_format(arena, "%s/proc/%ld/root/", root, pid);
-
-    return pid != 0 && access(own, X_OK) == 0 ? own : root;
-}
-
 /* Returns the name that selects the @ID lines. */
 static const char *find_id(struct arena *arena, const char *root, long pid)
 {
@@ -74,30 +85,39 @@ static const char *find_id(struct arena *arena, const char *root, long pid)
     return local_name(arena);
 }
 
-struct survey survey_keepalived(const char *root, long pid, const struct conf *conf)
+/* Returns the directory that the process sees as /, which differs in a container. */
+static const char *find_own_root(struct arena *arena, const char *root, long pid)
+{
+    const char *own = arena_format(arena, "/proc/%ld/root", pid);
+
+    return pid != 0 && access(arena_format(arena, "%s%s/", root, own), X_OK) == 0 ? own : "";
+}
+
+void survey_find_file(const char *root, long pid, char ret[static PATH_MAX])
 {
     static const struct running_option use_file = {"-f", "--use-file"};
     struct arena arena = {0};
+    char file[PATH_MAX];
+    const char *base = find_own_root(&arena, root, pid);
+    const char *program = pid != 0 ? arena_format(&arena, "%s/proc/%ld/exe", root, pid) : NULL;
+
+    if (pid == 0 || !running_find_option(root, pid, &use_file, file, sizeof(file)))
+        default_file_find(arena_format(&arena, "%s%s", root, base), program, file);
+    if (file[0] != '/')
+        base = arena_format(&arena, "/proc/%ld/cwd/", pid);
+    (void)snprintf(ret, PATH_MAX, "%s", arena_format(&arena, "%s%s", base, file));
+    arena_clear(&arena);
+}
+
+struct survey survey_keepalived(const char *root, long pid, const struct conf *conf)
+{
+    struct arena arena = {0};
     struct survey ret = {0};
     char file[PATH_MAX];
-    const char *id = find_id(&arena, root, pid);
-    const char *base = find_root(&arena, root, pid);
-    const char *local = arena_format(&arena, "%s" LOCAL_FILE, base);
-    const char *usual = arena_format(&arena, "%s" DEFAULT_FILE, base);
 
-    if (pid != 0 && running_find_option(root, pid, &use_file, file, sizeof(file))) {
-        add_file(&ret, &arena,
-                 file[0] == '/' ? arena_format(&arena, "%s%s", base, file)
-                                : arena_format(&arena, "%s/proc/%ld/cwd/%s", root, pid, file),
-                 id, conf);
-    } else {
-        const bool has_local = access(local, F_OK) == 0;
-
-        if (has_local)
-            add_file(&ret, &arena, local, id, conf);
-        if (!has_local || access(usual, F_OK) == 0)
-            add_file(&ret, &arena, usual, id, conf);
-    }
+    survey_find_file(root, pid, file);
+    add_file(&ret, &arena, arena_format(&arena, "%s%s", root, file), find_id(&arena, root, pid),
+             conf);
     ret.may_hold_vip |= arena.is_full;
     arena_clear(&arena);
     return ret;

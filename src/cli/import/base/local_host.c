@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "base/local_host.h"
 
+#include "base/default_file.h"
 #include "common/array.h"
 #include "conf/endpoint.h"
 #include "script/script.h"
@@ -18,14 +19,21 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+static bool is_beside_default_file(const char *path)
+{
+    char file[PATH_MAX];
+
+    default_file_find("", NULL, file);
+    return strncmp(path, file, (size_t)(basename(file) - file)) == 0;
+}
+
 bool local_is_keepalived_path(const char *path)
 {
-    static const char home[] = "/etc/keepalived/";
-    char *real = realpath(path, NULL);
-    const bool ret = real != NULL && strncmp(real, home, strlen(home)) == 0;
+    char real[PATH_MAX];
 
-    free(real);
-    return ret;
+    return realpath(path, real) != NULL &&
+           (strncmp(real, DEFAULT_FILE_DIRECTORY, strlen(DEFAULT_FILE_DIRECTORY)) == 0 ||
+            is_beside_default_file(real));
 }
 
 const char *local_name(struct arena *arena)

@@ -11,7 +11,8 @@ struct local_address {
     struct value_address value;
 };
 
-/* Returns true if `path` is below this host's /etc/keepalived. */
+/* Returns true if `path` is below /etc/keepalived, or wherever else this host's keepalived has its
+ * default file. */
 bool local_is_keepalived_path(const char *path);
 
 /* Returns the host name up to the first dot, which is keepalived's ID for @ID lines. */

@@ -5,7 +5,6 @@
 #include "conf/image.h"
 
 #include <string.h>
-
 #define PRIORITY_DEFAULT 100
 #define DOWN_ADVERTS_MAX 100
 
@@ -219,6 +218,15 @@ static struct tracked read_tracked(struct arena *arena, const struct statement *
     return ret;
 }
 
+/* Raises `*longest_ms` to the longest time that a `keyword` line of the section has. */
+static void read_longest(struct arena *arena, const struct statement *section, const char *keyword,
+                         int64_t *longest_ms)
+{
+    for (const struct statement *one = section->child; one != NULL; one = one->next)
+        if (strcmp(one->words[0], keyword) == 0)
+            *longest_ms = value_max(*longest_ms, value_ms(arena, tree_word(one, 1), 0));
+}
+
 static void read_global_timers(struct arena *arena, const struct statement *section,
                                struct globals *ret)
 {
@@ -230,10 +238,8 @@ static void read_global_timers(struct arena *arena, const struct statement *sect
     if (version != 0)
         ret->version = version;
     ret->is_strict |= find_last(section, "vrrp_strict") != NULL;
-    for (const struct statement *one = section->child; one != NULL; one = one->next)
-        if (value_is_in("vrrp_startup_delay vrrp_delay_after_boot ", one->words[0]))
-            ret->startup_delay_ms = value_clamp(value_ms(arena, tree_word(one, 1), 0),
-                                                ret->startup_delay_ms, INT64_MAX);
+    read_longest(arena, section, "vrrp_startup_delay", &ret->startup_delay_ms);
+    read_longest(arena, section, "vrrp_delay_after_boot", &ret->delay_after_boot_ms);
 }
 
 static void read_globals(const struct statement *section, struct globals *ret)

@@ -119,7 +119,8 @@ struct globals {
     int down_adverts;
     int version;
     bool is_strict;
-    int64_t startup_delay_ms; /* the longer of vrrp_startup_delay and vrrp_delay_after_boot */
+    int64_t startup_delay_ms;    /* vrrp_startup_delay */
+    int64_t delay_after_boot_ms; /* vrrp_delay_after_boot */
 };
 
 /* A configuration file as one host reads it. */

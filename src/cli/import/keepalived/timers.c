@@ -32,16 +32,16 @@ static int64_t round_advert(int64_t written_ms, bool is_v3)
 
 /*
  * A backup accepts a lower priority's adverts until its preempt_delay ends, and takes over one
- * master-down time after the last of them. That time includes a skew of less than one advert.
- * State MASTER and priority 255 are no exceptions, because they wait too after a fault.
+ * master-down time after the last of them. State MASTER and priority 255 are no exceptions,
+ * because they wait too after a fault.
  */
 static int64_t compute_return_ms(const struct instance *instance, const struct timers *timers)
 {
     const int64_t advert_ms = timers->advert_ms;
-    const int64_t down_ms = (timers->down_adverts + 1) * advert_ms;
+    const int64_t down_ms = timers->master_down_ms;
 
     if (instance->delay_includes_wait)
-        return timers->preempt_delay_ms > down_ms ? timers->preempt_delay_ms : down_ms;
+        return value_max(timers->preempt_delay_ms, down_ms);
     return (timers->preempt_delay_ms + advert_ms - 1) / advert_ms * advert_ms + down_ms;
 }
 
@@ -65,6 +65,9 @@ struct timers timers_compute(const struct instance *instance, const struct globa
         .preempt_delay_ms = cancels_delay ? 0 : instance->preempt_delay_ms,
     };
 
-    ret.return_ms = globals->startup_delay_ms + compute_return_ms(instance, &ret);
+    /* The skew, which depends on the priority, is less than one advert. */
+    ret.master_down_ms = (ret.down_adverts + 1) * ret.advert_ms;
+    ret.return_ms = value_max(globals->startup_delay_ms, globals->delay_after_boot_ms) +
+                    compute_return_ms(instance, &ret);
     return ret;
 }

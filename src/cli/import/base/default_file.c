@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: MIT
+/*
+ * keepalived reads PREFIX/etc/keepalived/keepalived.conf if that exists, and otherwise the file in
+ * /etc. The first path is compiled in. Distributions set it to the second, so their keepalived
+ * ignores a file that another build has left behind. Only the program can tell which case applies.
+ */
+#include "base/default_file.h"
+
+#include "common/array.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define USUAL_FILE DEFAULT_FILE_DIRECTORY "keepalived.conf"
+#define LOCAL_FILE "/usr/local" USUAL_FILE /* of a build from source with the default prefix */
+#define SNAP_FILE  "/usr" USUAL_FILE
+#define SNAP_DATA  "/var/snap/keepalived" /* exists while the snap is installed */
+
+/* Returns -1 if there is no such file. */
+static off_t find_size(const char *root, const char *path)
+{
+    char full[PATH_MAX];
+    struct stat status;
+
+    (void)snprintf(full, sizeof(full), "%s%s", root, path);
+    return stat(full, &status) == 0 ? status.st_size : -1;
+}
+
+static bool is_prefixed_file(const char *text)
+{
+    const size_t length = strlen(text);
+
+    return text[0] == '/' && length > strlen(USUAL_FILE) && length < PATH_MAX &&
+           strcmp(text + length - strlen(USUAL_FILE), USUAL_FILE) == 0;
+}
+
+/* Copies the prefixed path among the program's strings to `ret`, if it has one. Returns false if
+ * the program cannot be read. */
+static bool search_program(const char *path, char ret[static PATH_MAX])
+{
+    FILE *program = fopen(path, "re");
+    char *text = NULL;
+    size_t size = 0;
+
+    if (program == NULL)
+        return false;
+    while (getdelim(&text, &size, '\0', program) > 0)
+        if (is_prefixed_file(text))
+            (void)snprintf(ret, PATH_MAX, "%s", text);
+    free(text);
+    (void)fclose(program);
+    return true;
+}
+
+static void search_installed(const char *root, char ret[static PATH_MAX])
+{
+    static const char *const programs[] = {"/usr/local/sbin/keepalived", "/usr/sbin/keepalived"};
+    char path[PATH_MAX];
+
+    for (size_t i = 0; i < ARRAY_SIZE(programs); i++) {
+        (void)snprintf(path, sizeof(path), "%s%s", root, programs[i]);
+        if (search_program(path, ret))
+            return;
+    }
+    if (find_size(root, SNAP_DATA) >= 0)
+        (void)snprintf(ret, PATH_MAX, SNAP_FILE);
+}
+
+/* The snap creates an empty file in /etc, which outlasts it. No keepalived can run on that. */
+static const char *find_first_with_content(const char *root)
+{
+    static const char *const files[] = {USUAL_FILE, SNAP_FILE, LOCAL_FILE};
+
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++)
+        if (find_size(root, files[i]) > 0)
+            return files[i];
+    return USUAL_FILE;
+}
+
+void default_file_find(const char *root, const char *program, char ret[static PATH_MAX])
+{
+    ret[0] = '\0';
+    if (program == NULL || !search_program(program, ret))
+        search_installed(root, ret);
+    if (ret[0] == '\0' || find_size(root, ret) < 0)
+        (void)snprintf(ret, PATH_MAX, "%s", find_first_with_content(root));
+}

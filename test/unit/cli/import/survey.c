@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: MIT
+/* Which configuration this host's keepalived reads, and the timers in it. */
+#include "import/survey.h"
+
+#include "doctor_support.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#define USUAL "/etc/keepalived/keepalived.conf"
+#define LOCAL "/usr/local" USUAL
+#define SNAP  "/usr" USUAL
+#define PID   812
+
+#define INSTANCE(vip, lines) "vrrp_instance V {\n" lines "\nvirtual_ipaddress {\n" vip "\n}\n}\n"
+#define OURS(lines)          INSTANCE("10.0.0.100", lines)
+
+/* Writes a program whose strings include its default file. */
+static void lay_program(const struct patient *patient, const char *path, const char *file)
+{
+    char whole[PATH_MAX];
+
+    lay(patient, path, "\177ELF");
+    (void)snprintf(whole, sizeof(whole), "%s%s", patient->root, path);
+    FILE *program = fopen(whole, "ae");
+    assert_non_null(program);
+    assert_true(fprintf(program, "%c%s%cusage", '\0', file, '\0') > 0);
+    assert_int_equal(fclose(program), 0);
+}
+
+static void assert_found(const struct patient *patient, long pid, const char *wanted)
+{
+    char file[PATH_MAX];
+
+    survey_find_file(patient->root, pid, file);
+    assert_string_equal(file, wanted);
+}
+
+static void test_a_package_ignores_the_files_of_other_builds(void **state)
+{
+    const struct patient *patient = *state;
+
+    assert_found(patient, 0, USUAL);
+    lay(patient, USUAL, OURS(""));
+    lay(patient, LOCAL, OURS(""));
+    lay(patient, SNAP, OURS(""));
+    assert_found(patient, 0, USUAL);
+    lay_program(patient, "/usr/sbin/keepalived", USUAL);
+    lay(patient, "/var/snap/keepalived/current", "");
+    assert_found(patient, 0, USUAL);
+}
+
+static void test_a_build_from_source_prefers_its_prefix(void **state)
+{
+    const struct patient *patient = *state;
+
+    lay(patient, USUAL, OURS(""));
+    lay_program(patient, "/usr/local/sbin/keepalived", LOCAL);
+    assert_found(patient, 0, USUAL);
+    lay(patient, LOCAL, OURS(""));
+    assert_found(patient, 0, LOCAL);
+}
+
+static void test_the_snap_prefers_its_prefix(void **state)
+{
+    const struct patient *patient = *state;
+
+    lay(patient, USUAL, "");
+    lay(patient, SNAP, OURS(""));
+    assert_found(patient, 0, SNAP);
+    assert_true(survey_keepalived(patient->root, 0, &patient->doctor.conf).has_vip);
+    lay(patient, USUAL, OURS(""));
+    lay(patient, "/var/snap/keepalived/current", "");
+    assert_found(patient, 0, SNAP);
+}
+
+static void test_a_running_program_counts_before_the_installed_one(void **state)
+{
+    const struct patient *patient = *state;
+
+    lay(patient, USUAL, OURS(""));
+    lay(patient, "/opt/ka" USUAL, OURS(""));
+    lay_program(patient, "/usr/sbin/keepalived", USUAL);
+    assert_found(patient, PID, USUAL);
+    lay_program(patient, "/proc/812/exe", "/opt/ka" USUAL);
+    assert_found(patient, PID, "/opt/ka" USUAL);
+    lay(patient, "/proc/812/root" USUAL, OURS(""));
+    assert_found(patient, PID, "/proc/812/root" USUAL);
+    lay(patient, "/proc/812/cmdline", "--use-file=own.conf");
+    assert_found(patient, PID, "/proc/812/cwd/own.conf");
+}
+
+static struct survey survey_of(const struct patient *patient, const char *text)
+{
+    lay(patient, USUAL, text);
+    return survey_keepalived(patient->root, 0, &patient->doctor.conf);
+}
+
+static void test_the_timers_are_the_longest_of_the_instances_with_our_vips(void **state)
+{
+    const struct survey survey =
+        survey_of(*state, OURS("advert_int 2") OURS("down_timer_adverts 10")
+                              INSTANCE("10.0.0.101", "advert_int 60"));
+
+    assert_int_equal(survey.advert_ms, 2000);
+    assert_int_equal(survey.master_down_ms, 11000);
+    assert_int_equal(survey_of(*state, INSTANCE("10.0.0.101", "")).master_down_ms, 0);
+}
+
+static void test_the_two_delays_are_kept_apart(void **state)
+{
+    const struct survey survey = survey_of(
+        *state, "global_defs {\nvrrp_startup_delay 5.5\nvrrp_delay_after_boot 30\n}\n" OURS(""));
+
+    assert_int_equal(survey.startup_delay_ms, 5500);
+    assert_int_equal(survey.delay_after_boot_ms, 30000);
+    assert_int_equal(survey.master_down_ms, 4000);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CHECKED(test_a_package_ignores_the_files_of_other_builds),
+        CHECKED(test_a_build_from_source_prefers_its_prefix),
+        CHECKED(test_the_snap_prefers_its_prefix),
+        CHECKED(test_a_running_program_counts_before_the_installed_one),
+        CHECKED(test_the_timers_are_the_longest_of_the_instances_with_our_vips),
+        CHECKED(test_the_two_delays_are_kept_apart),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -10,7 +10,8 @@ import subprocess
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import artifacts, config, network, pages, roots, systemd
+from lab import artifacts, config, network, roots, systemd
+from shipped import ways
 
 pytestmark = pytest.mark.long
 # Beside the package's libraries. The hosts reach no mirror, so they need what is recommended too.
@@ -269,19 +270,27 @@ def test_remove_keeps_what_is_the_administrators_and_purge_leaves_nothing(three,
                           "2>/dev/null || true").stdout
 
 
-def test_an_upgrade_keeps_the_boot_order_and_a_removal_deletes_it(three, packages):
+def test_only_a_purge_deletes_the_boot_order(three, packages):
+    before = files(three)
     install_and_start(three, packages[0])
-    done = three.call("sh", "-c", pages.block("docs/UPGRADE.md", "sh -e <<"))
-    assert done.returncode == 0, done.stdout
-    install(three, packages[1])
-    assert three.run("is-enabled", "vipgossip-boot-order").strip() == "enabled"
-    # Stands in for the watcher of a migration that has not finished.
-    (three.root / "etc/systemd/system/vipgossip-migrate.service").write_text(
-        "[Service]\nType=exec\nExecStart=/bin/sleep infinity\n"
-        "[Install]\nWantedBy=vipgossipd.service\n")
-    three.run("enable", "--now", "vipgossip-migrate")
+    assert three.call("sh", "-ec", ways.WRITE_BOOT_ORDER).returncode == 0
+    for command in (("install", f"/root/{packages[1].name}"), ("remove", "vipgossip"),
+                    ("install", f"/root/{packages[1].name}")):
+        apt(three, *command)
+        assert three.run("is-enabled", ways.BOOT_ORDER).strip() == "enabled"
+    assert ways.BOOT_ORDER in three.show("After").split()
+    three.cluster.wait_holder("n1")
+    apt(three, "remove", "vipgossip")
+    apt(three, "purge", "vipgossip")
+    assert files(three) == before
+    assert three.run("show", "-P", "LoadState", ways.BOOT_ORDER).strip() == "not-found"
+
+
+def test_a_removal_deletes_the_watcher_of_an_unfinished_migration(three, packages):
+    install_and_start(three, packages[0])
+    assert three.call("sh", "-ec", ways.START_WATCHER).returncode == 0
     assert "sleep" in programs(three)
     apt(three, "remove", "vipgossip")
     assert "sleep" not in programs(three)
     assert not [path for path in files(three)
-                if re.search(r"vipgossip-(boot-order|migrate)|vipgossipd\.service\.wants", path)]
+                if re.search(r"vipgossip-migrate|vipgossipd\.service\.wants", path)]

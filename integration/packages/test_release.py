@@ -219,11 +219,13 @@ def test_the_ansible_role_installs_from_the_folder(folder, shell_rpm, way):
         if way == "tarball":
             done = fleet.play("upgrade", "-e", "vipgossip_install=deb")
             assert done.code != 0 and "is installed in /usr/local" in done.text, done.text
+        assert host.call("sh", "-ec", ways.WRITE_BOOT_ORDER).returncode == 0
         done = fleet.play("remove", "-e", "node=all")
         assert done.code == 0, done.text
         assert fleet.holders() == set()
         assert host.call("sh", "-c", "ls -d /etc/vipgossip /usr/*/vipgossip* "
                          "/usr/local/*/vipgossip* 2>/dev/null").stdout == ""
+        assert ways.BOOT_ORDER not in host.run("/etc/systemd/system", program="find")
     finally:
         fleet.close()
 
@@ -352,6 +354,29 @@ def test_the_optional_units_are_restarted_by_an_upgrade_and_stopped_by_a_removal
     assert pids() == {"0"}
 
 
+def has_boot_order(site):
+    return ways.BOOT_ORDER in site.sh("systemctl show -P After vipgossipd").split() and (
+        site.way.run(f"systemctl is-enabled {ways.BOOT_ORDER}") == (0, "enabled\n"))
+
+
+@pytest.mark.parametrize("way", PACKAGES, ids=named)
+def test_a_removal_deletes_the_watcher_and_only_a_purge_the_boot_order(boot, way):
+    site = boot(hosts.Debian, way)
+    site.way.install()
+    site.start("open.conf")
+    site.sh(f"{ways.WRITE_BOOT_ORDER}\n{ways.START_WATCHER}")
+    site.way.remove()
+    assert site.way.run("systemctl is-active vipgossip-migrate")[1] == "inactive\n"
+    assert not [path for path in site.way.inventory() if "vipgossip-migrate" in path]
+    site.way.install()
+    assert has_boot_order(site)
+    site.way.start()
+    site.wait_well()
+    assert not site.purge()
+    assert site.sh(f"systemctl show -P LoadState {ways.BOOT_ORDER}") == "not-found\n"
+    site.is_clean = True
+
+
 @pytest.mark.parametrize("package", ["vipgossip_*.deb",
                                      *(f"{which}.deb" for which in release.EARLIER)])
 def test_the_tarball_outlives_the_purge_of_a_deb_that_it_has_replaced(boot, package):
@@ -362,9 +387,11 @@ def test_the_tarball_outlives_the_purge_of_a_deb_that_it_has_replaced(boot, pack
         vipgossip-*-amd64/install 2>&1""")
     remedy = re.findall(r"Prevent that with: (.*)", said)
     assert bool(remedy) == (package == f"{release.EARLIER[-1]}.deb"), said
+    site.sh(ways.WRITE_BOOT_ORDER)
     site.sh("\n".join([*remedy, "dpkg -P vipgossip", "systemctl is-enabled vipgossipd",
                        "systemctl restart vipgossipd vipgossip-serve"]))
     site.wait_well()
+    assert has_boot_order(site)
 
 
 @pytest.mark.parametrize(("way", "command"), [(ways.Deb, "dpkg -i /mnt/vipgossip_*.deb"),
@@ -374,8 +401,10 @@ def test_a_package_that_the_tarball_hides_says_how_to_run_it(boot, way, command)
     site = boot(hosts.Debian, way)
     ways.Tarball(site.host).install()
     site.start("open.conf")
+    site.sh(ways.WRITE_BOOT_ORDER)
     [remedy] = re.findall(r"Remove it without purging, then run: (.*)", site.sh(f"{command} 2>&1"))
     site.sh(f"/usr/local/libexec/vipgossip/uninstall; {remedy}; systemctl is-enabled vipgossipd")
     site.sh("systemctl start vipgossip-serve")
     site.wait_well()
     assert site.sh(f"readlink {site.engine()}/exe").startswith("/usr/libexec/")
+    assert has_boot_order(site)

@@ -12,6 +12,15 @@ ENFORCE_SIGNATURES = "mkdir -p /etc/rpm; echo '%_pkgverify_level all' >/etc/rpm/
 NOT_OURS = (r"^/(tmp|root)/|^/var/(log|cache|tmp)/|^/var/lib/(dpkg|apt|systemd|rpm|private)"
             r"|^/etc/([a-z]*-|\.pwd\.lock|\.updated|ld\.so\.cache)$")
 NETWORK = "ip -o link | cut -d: -f2; ip -o -4 address | awk '{ print $2, $4 }'; ip route"
+# Stand-ins for the two units that `vipgossip migrate` writes.
+BOOT_ORDER = "vipgossip-boot-order.service"
+WRITE_BOOT_ORDER = f"""printf '%s\\n' '[Unit]' Before=vipgossipd.service \\
+        '[Service]' Type=oneshot ExecStart=/bin/true \\
+        '[Install]' WantedBy=multi-user.target >/etc/systemd/system/{BOOT_ORDER}
+    systemctl enable {BOOT_ORDER}"""
+START_WATCHER = """printf '%s\\n' '[Service]' Type=exec 'ExecStart=/bin/sleep infinity' \\
+        '[Install]' WantedBy=vipgossipd.service >/etc/systemd/system/vipgossip-migrate.service
+    systemctl enable --now vipgossip-migrate.service"""
 
 
 class Way:
@@ -33,6 +42,9 @@ class Way:
             printf '[Service]\\nEnvironment=LISTEN={PAGE}\\n' >listen.conf""")
 
     def install(self) -> None:
+        raise NotImplementedError
+
+    def remove(self) -> None:
         raise NotImplementedError
 
     def purge(self) -> None:
@@ -87,6 +99,9 @@ class Deb(Way):
     def install_earlier(self, which: str) -> None:
         self.host.sh(f"dpkg -i {self.shared}/{which}.deb")
 
+    def remove(self) -> None:
+        self.host.sh("dpkg --remove vipgossip")
+
     def purge(self) -> None:
         self.host.sh("dpkg --purge vipgossip")
 
@@ -99,6 +114,9 @@ class Tarball(Way):
             tar -xzf {self.shared}/vipgossip-*-linux-*.tar.gz
             vipgossip-*-linux-*/install
             rm -r vipgossip-*-linux-*""")
+
+    def remove(self) -> None:
+        self.host.sh("/usr/local/libexec/vipgossip/uninstall")
 
     def purge(self) -> None:
         self.host.sh("/usr/local/libexec/vipgossip/uninstall --purge")
@@ -150,6 +168,9 @@ class Rpm(Way):
 
     def reinstall(self) -> None:
         self.host.sh(f"rpm --reinstall --nosignature {self.shared}/vipgossip-*.rpm")
+
+    def remove(self) -> None:
+        self.host.sh("rpm -e vipgossip")
 
     def purge(self) -> None:
         self.host.sh("/usr/libexec/vipgossip/setup purge && rpm -e vipgossip")

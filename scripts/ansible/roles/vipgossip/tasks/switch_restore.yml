@@ -23,9 +23,9 @@
 
 - name: Start the units that ran before
   ansible.builtin.command:
-    argv: "{{ __vipgossip_python + ['restore', __vipgossip_watched
+    argv: "{{ __vipgossip_python + [__vipgossip_watched
       | combine({'is_first': __vipgossip_old_serves}) | to_json] }}"
-    stdin: "{{ __vipgossip_watcher }}"
+    stdin: "{{ __vipgossip_restorer }}"
   register: __vipgossip_restored
   changed_when: (__vipgossip_restored.stdout | default('{}', true) | from_json).started
     | default([]) | length > 0

@@ -68,8 +68,17 @@ __vipgossip_address_form: "^([0-9]+[.]){3}[0-9]+$|:"
 # scripts. Without -I, Python would import modules from the login folder, and run them as root.
 __vipgossip_python: ["{{ ansible_facts.python.executable }}", -I, "-"]
 __vipgossip_reader: "{{ lookup('ansible.builtin.file', role_path ~ '/files/read_keepalived.py') }}"
-__vipgossip_watcher: "{{ lookup('ansible.builtin.file', role_path ~ '/files/watch_service.py') }}"
-# What most of the watcher's steps need. A short vipgossip_wait must not condemn a slow service.
+__vipgossip_watcher: |
+  {{ lookup('ansible.builtin.file', role_path ~ '/files/systemd_units.py') }}
+  {{ lookup('ansible.builtin.file', role_path ~ '/files/watch_service.py')
+  | regex_replace(__vipgossip_shared_import, '') }}
+__vipgossip_restorer: |
+  {{ lookup('ansible.builtin.file', role_path ~ '/files/systemd_units.py') }}
+  {{ lookup('ansible.builtin.file', role_path ~ '/files/restore_units.py')
+  | regex_replace(__vipgossip_shared_import, '') }}
+__vipgossip_shared_import: "from systemd_units import [(][^)]*[)]"
+# What the restorer and most of the watcher's steps need. A short vipgossip_wait must not condemn a
+# slow service.
 __vipgossip_watched:
   tool: "{{ __vipgossip_ask }}"
   addresses: "{{ __vipgossip_old_has }}"

@@ -148,11 +148,14 @@ def advise_stopping(pid: str) -> str:
 def list_outsiders(addresses: List[str]) -> List[str]:
     daemons = list_daemons()
     if get_property(KEEPALIVED, "ActiveState") in ("active", "activating", "reloading"):
-        # An alias has another name, and some units stop along with this one.
+        # These units stop when keepalived.service is stopped: the unit itself, whose Id differs if
+        # keepalived.service is an alias, and those with PartOf=, BindsTo= or Requires= on it.
         stopping = {unit for name in ("Id", "ConsistsOf", "BoundBy", "RequiredBy")
                     for unit in get_property(KEEPALIVED, name).split()}
         others = [pid for pid in daemons if get_unit_of(pid) not in stopping]
-        # A unit without a keepalived of its own may run a container. Only its stop will show that.
+        # If no keepalived runs in those units, keepalived.service may have started one in a
+        # container, whose processes belong to another unit. That one looks like an outsider, so
+        # none is reported now. The playbook checks again after it has stopped keepalived.service.
         daemons = others if others != daemons else []
     return [pid for pid in daemons if may_take(pid, addresses)]
 

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 """from-keepalived.yml, by a real ansible over ssh, on hosts with a systemd that runs keepalived.
 Run by `scripts/test --long playbook`."""
+import pathlib
 import re
+import runpy
 import subprocess
 import threading
 import time
@@ -83,6 +85,8 @@ SSH = """#!/bin/sh
 case " $* " in *" {address} "*) grep -qF '{task}' {log} && exit 255 ;; esac
 exec ssh "$@"
 """
+ETC, USR, LOCAL, OPT = (f"{prefix}/etc/keepalived/keepalived.conf"
+                        for prefix in ("", "/usr", "/usr/local", "/opt/keepalived-2.3"))
 UNITS = ("keepalived", "vipgossipd")
 # The kernel's own time, and that of a busy machine.
 GAP_MS = 1000
@@ -525,3 +529,26 @@ def test_the_snap_is_refused_with_a_remedy_that_works(pair):
             host.run("disable", "--now", SNAP)
     pair.settle()
     assert is_served(pair)
+
+
+@pytest.mark.parametrize("built_in,files,expected", [
+    pytest.param([ETC], {ETC: "a", USR: "b", LOCAL: "c"}, ETC, id="a package"),
+    pytest.param([ETC, LOCAL], {ETC: "a", LOCAL: "b"}, LOCAL, id="from source"),
+    pytest.param([LOCAL], {ETC: "a", USR: "b"}, ETC, id="from source, with the old file"),
+    pytest.param([OPT], {ETC: "a", LOCAL: "b", OPT: "c"}, OPT, id="another prefix"),
+    pytest.param([USR], {ETC: "", USR: "a", LOCAL: "b"}, USR, id="the snap"),
+    pytest.param([USR], {ETC: "a"}, ETC, id="the snap, with the old file"),
+    pytest.param([], {ETC: "a", LOCAL: "b"}, LOCAL, id="unknown, from source"),
+    pytest.param([], {ETC: "", USR: "a"}, USR, id="unknown, the snap")])
+def test_the_file_is_read_that_keepalived_reads_by_default(tmp_path, built_in, files, expected):
+    for name, text in files.items():
+        path = tmp_path / name.lstrip("/")
+        path.parent.mkdir(parents=True)
+        path.write_text(text)
+    program = tmp_path / "cat"
+    program.write_bytes(pathlib.Path("/bin/cat").read_bytes() + "\0".join([*built_in, ""]).encode())
+    program.chmod(0o755)
+    reader = runpy.run_path(str(ansible.ROLE / "files/read_keepalived.py"))
+    with subprocess.Popen([program], stdin=subprocess.PIPE) as process:
+        lines = reader["read_configuration"](str(process.pid), str(tmp_path))
+    assert lines == [(f"{expected}:1", [files[expected]])]

@@ -23,7 +23,10 @@ KEEPALIVED = "keepalived.service"
 KEEPALIVED_PROGRAM = re.compile(r"keepalived(-[0-9.]+)?( \(deleted\))?")
 # An init script may return before keepalived has exited.
 EXIT_SECONDS = 5
-DEFAULT_FILES = ["/etc/keepalived/keepalived.conf", "/usr/local/etc/keepalived/keepalived.conf"]
+ETC_FILE = "/etc/keepalived/keepalived.conf"
+# The default files of a build from source, of the snap, and of a distribution's package.
+USUAL_FILES = ["/usr/local" + ETC_FILE, "/usr" + ETC_FILE, ETC_FILE]
+BUILT_IN_FILE = re.compile(r"/[\w./+-]*/keepalived\.conf(?=\0)", re.ASCII)
 NOTIFY = re.compile(r"notify(_(master|backup|fault|stop|deleted|master_rx_lower_pri|up|down))?"
                     r"|(vrrp_|lvs_)?notify_fifo_script")
 ADDRESS_BLOCK = re.compile(r"\bvirtual_ipaddress(?:_excluded)?\s*\{([^}]*)")
@@ -82,17 +85,23 @@ def read_lines(root: str, path: str, seen: Set[str]) -> Iterator[Line]:
             yield f"{path}:{number}", words
 
 
+def find_default_file(pid: str, root: str) -> str:
+    """Returns the file that keepalived reads without -f.
+
+    keepalived prefers the file below its build's prefix, and falls back to /etc. But a package or a
+    version before 2.2.5 reads only /etc, so the path is taken from the program. Running the program
+    with --help would not be safe, because it may come from a container. An empty file is skipped:
+    the snap creates one in /etc.
+    """
+    built_in = sorted(BUILT_IN_FILE.findall(read(f"/proc/{pid}/exe")), key=len, reverse=True)
+    paths = built_in + [ETC_FILE] + USUAL_FILES if built_in else USUAL_FILES
+    return next((path for path in paths if read(root + path)), paths[0])
+
+
 def read_configuration(pid: str, root: str) -> List[Line]:
     option = USE_FILE.search(read(f"/proc/{pid}/cmdline"))
-    usual = [path for path in DEFAULT_FILES if os.path.exists(root + path)] or DEFAULT_FILES
-    return list(read_lines(root, os.path.join("/", option.group(1) if option else usual[0]), set()))
-
-
-def find_scripts() -> Iterator[str]:
-    for place, words in read_configuration(get_property(KEEPALIVED, "MainPID"), ""):
-        if words and any(NOTIFY.fullmatch(word) and before in ("{", "}")
-                         for before, word in zip(["{"] + words, words)):
-            yield place
+    path = os.path.join("/", option.group(1)) if option else find_default_file(pid, root)
+    return list(read_lines(root, path, set()))
 
 
 def may_be_one_of(word: str, addresses: List[str]) -> bool:
@@ -128,6 +137,20 @@ def list_daemons() -> List[str]:
 def get_unit_of(pid: str) -> str:
     found = re.search(r"[^/\n]+\.service", read(f"/proc/{pid}/cgroup"))
     return found.group() if found else ""
+
+
+def find_main_process() -> str:
+    """Looks into the unit first, because systemd may not know an init script's main process."""
+    unit = get_property(KEEPALIVED, "Id")
+    return next((pid for pid in list_daemons() if get_unit_of(pid) == unit),
+                get_property(KEEPALIVED, "MainPID"))
+
+
+def find_scripts() -> Iterator[str]:
+    for place, words in read_configuration(find_main_process(), ""):
+        if words and any(NOTIFY.fullmatch(word) and before in ("{", "}")
+                         for before, word in zip(["{"] + words, words)):
+            yield place
 
 
 def advise_stopping(pid: str) -> str:

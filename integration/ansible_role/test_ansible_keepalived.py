@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """from-keepalived.yml, by a real ansible over ssh, on hosts with a systemd that runs keepalived.
 Run by `scripts/test --long playbook`."""
+import contextlib
 import pathlib
 import re
 import runpy
@@ -552,3 +553,58 @@ def test_the_file_is_read_that_keepalived_reads_by_default(tmp_path, built_in, f
     with subprocess.Popen([program], stdin=subprocess.PIPE) as process:
         lines = reader["read_configuration"](str(process.pid), str(tmp_path))
     assert lines == [(f"{expected}:1", [files[expected]])]
+
+
+def shell(host, script):
+    done = host.call("sh", "-ec", script)
+    assert done.returncode == 0, done.stdout
+
+
+@contextlib.contextmanager
+def init_script(pair, name):
+    """Runs keepalived from a copy of Debian's init script, with a configuration that -f names."""
+    start_keepalived(pair)
+    for host in pair.hosts.values():
+        shell(host, f"""systemctl disable --now keepalived
+            mv /lib/systemd/system/keepalived.service /etc/init.d/keepalived /root
+            sed -e '/^# Provides:/s/keepalived/{name}/' -e 's,[$]DAEMON_ARGS,-f /etc/own.conf,' \\
+                /root/keepalived >/etc/init.d/{name}
+            chmod +x /etc/init.d/{name}
+            sed 's,include .*,notify_fault /bin/true,' {ETC} >/etc/own.conf
+            systemctl daemon-reload; systemctl enable {name}; systemctl start {name}""")
+    try:
+        wait_until(lambda: holders(pair) == ["n1"])
+        yield
+    finally:
+        for host in pair.hosts.values():
+            shell(host, f"""systemctl disable {name}; systemctl stop {name}; rm /etc/init.d/{name}
+                mv /root/keepalived /etc/init.d; mv /root/keepalived.service /lib/systemd/system
+                systemctl daemon-reload""")
+
+
+def test_an_init_script_of_another_name_is_refused_with_a_remedy_that_works(pair):
+    with init_script(pair, "keepalived-lan"):
+        result = pair.play("from-keepalived")
+        assert result.code != 0 and result.changed() == {}, result.text
+        remedy = re.findall(r"To stop keepalived, run '(.*?)'", result.text)[0]
+        for host in pair.hosts.values():
+            shell(host, remedy)
+            assert "disabled" in host.run("is-enabled", "keepalived-lan").split()
+        wait_until(lambda: not holders(pair))
+
+
+def test_an_init_script_is_disabled_on_a_stopped_backup_and_the_way_back_starts_it(pair):
+    with init_script(pair, "keepalived"):
+        pair.hosts["n2"].run("stop", "keepalived")  # as after a run that was cut short
+        result = pair.play("from-keepalived")
+        assert result.code == 0, result.text
+        assert "on n1 has notify scripts (/etc/own.conf:" in result.text
+        for host in pair.hosts.values():
+            assert "disabled" in host.run("is-enabled", "keepalived").split()
+        way_back = re.findall(r"To go back to keepalived instead, .*", result.text)[0]
+        for command in re.findall(r"'(systemctl .*?)'", way_back):
+            for host in pair.hosts.values():
+                shell(host, command)
+        for host in pair.hosts.values():
+            assert "enabled" in host.run("is-enabled", "keepalived").split()
+        wait_until(lambda: holders(pair) == ["n1"] and is_served(pair))

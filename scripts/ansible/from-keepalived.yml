@@ -34,6 +34,16 @@
       changed_when: false
       failed_when: false
 
+    # The unit of an init script is "generated", whether or not the script starts at boot.
+    - name: Query whether keepalived's init script is enabled
+      ansible.builtin.command: # noqa: command-instead-of-module
+        argv: [systemctl, is-enabled, keepalived]
+      register: __vipgossip_init_script
+      check_mode: false
+      changed_when: false
+      failed_when: false
+      when: "'generated' in __vipgossip_keepalived.stdout_lines"
+
     - name: Collect the VIP addresses
       ansible.builtin.set_fact:
         __vipgossip_addresses: "{{ vipgossip_vips | map(attribute='address') | flatten
@@ -47,7 +57,8 @@
     # One that is only enabled was stopped by a run that did not get to its end.
     - name: Record where keepalived runs, and its addresses
       ansible.builtin.set_fact:
-        __vipgossip_old_runs: "{{ __vipgossip_keepalived.stdout_lines
+        __vipgossip_old_runs: "{{ (__vipgossip_keepalived.stdout_lines
+          + __vipgossip_init_script.stdout_lines | default([]))
           | intersect(['active', 'enabled']) | length > 0 }}"
         __vipgossip_old_has: "{{ __vipgossip_addresses | intersect(__vipgossip_listed.stdout
           | regex_findall('inet6? ([^/ ]+)')) | list
@@ -75,9 +86,11 @@
   gather_facts: false
   vars:
     __vipgossip_lost: &lost "{{ ansible_play_hosts_all | reject('in', ansible_play_hosts) | list }}"
+    # For an init script, `enable --now` would not start keepalived.
     __vipgossip_way_back: &way_back >-
       To go back to keepalived instead, run 'systemctl disable --now vipgossipd' on every host. Then
-      run 'systemctl enable --now keepalived' on each, and start any service that has stopped.
+      run 'systemctl enable keepalived' and 'systemctl start keepalived' on each, and start any
+      service that has stopped.
     __vipgossip_yields: "{{ __vipgossip_old_runs and not __vipgossip_old_serves
       and __vipgossip_old_all | length > 0 }}"
     __vipgossip_lacking: "{{ ansible_play_hosts | map('extract', hostvars, '__vipgossip_gathered')
@@ -392,7 +405,8 @@
               Rolled back only on {{ ansible_play_hosts | join(', ') }}. {{ __vipgossip_loss }} Two
               hosts may therefore have that VIP. Run 'systemctl disable --now vipgossipd' on
               {{ __vipgossip_lost | join(', ') }}. If keepalived ran there, then run
-              'systemctl enable --now keepalived', and start any service that has stopped.
+              'systemctl enable keepalived' and 'systemctl start keepalived', and start any service
+              that has stopped.
 
         - name: Report the failure
           ansible.builtin.fail:

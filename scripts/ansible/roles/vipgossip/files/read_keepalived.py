@@ -162,8 +162,12 @@ def advise_stopping(pid: str) -> str:
                 f"and run 'kill {pid}'.")
     caution = f"If {unit} also starts your service, first give the service a unit of its own."
     source, word = get_property(unit, "SourcePath"), shlex.quote(unit).replace("'", '"')
-    # systemctl can disable an init script, but no other generated unit.
-    if source and "/init.d/" not in source:
+    # For an init script, `disable --now` disables the script but does not stop it.
+    if "/init.d/" in source:
+        return (f"{caution} To stop keepalived, run "
+                f"'systemctl disable {word} && systemctl stop {word}'.")
+    # systemctl cannot disable any other generated unit.
+    if source:
         return f"{caution} To stop keepalived, remove {source}, and run 'systemctl stop {word}'."
     return f"{caution} To stop keepalived, run 'systemctl disable --now {word}'."
 

@@ -50,6 +50,9 @@ add_test(NAME sim_early_rounds
 # In this history, nodes that started at time 0 wait 2 s for members that have died.
 add_test(NAME sim_first_wait
   COMMAND vipgossip-sim --open --seed 1799054634389 --runs 1 --hours 0.001 --cheap-signatures)
+# In this history, a node forgets its peer, and then shuts down without telling it.
+add_test(NAME sim_forgotten_peer
+  COMMAND vipgossip-sim --nodes 2 --seed 1799076554621 --runs 1 --hours 0.1 --cheap-signatures)
 add_test(NAME sim_usage
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/usage.py $<TARGET_FILE:vipgossip-sim>)
 vg_strict_only(sim_usage)

@@ -440,7 +440,9 @@ void judge_stops(struct judge *judge, uint8_t node)
     state->in_order = true;
     state->told = 0;
     for (uint8_t other = 0; other < cluster_node_count(judge->cluster); other++) {
+        /* A node sends its last records only to the nodes that it still lists [SPEC R43, J11]. */
         bool hears = cluster_is_joined(judge->cluster, node, other) &&
+                     cluster_names_node(judge->cluster, node, other) &&
                      !cluster_is_stalled(judge->cluster, node);
         state->told |= hears && judge->conditions.loss_permille == 0 ? BIT(other) : 0;
     }

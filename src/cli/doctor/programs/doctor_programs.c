@@ -13,6 +13,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#define NOT_PERMITTED     "Operation not permitted"
+#define PROCESS_NAME_TEXT 16 /* as in /proc/PID/comm */
+
 /* Returns true, after reporting it, if the file is in a directory that is closed to this user. The
  * daemon may still have access. */
 static bool skip_if_invisible(const struct doctor *doctor, const char *subject, const char *path,
@@ -172,12 +175,47 @@ static bool is_hidden_process(const struct doctor *doctor, const struct conf_che
     return name[0] != '/' && doctor_find_process(doctor, name) != 0;
 }
 
-/* Returns NAME from "killall -0 NAME", a check that works only as root. */
-static const char *signalled_process(const struct doctor *doctor, const struct conf_check *check)
+/* Returns NAME from "killall -0 NAME" or "pkill -0 NAME", and NULL for any other command. */
+static const char *find_target_in_command(const struct conf *conf, const struct conf_words *words)
 {
-    const struct conf_words *words = &check->target;
+    const char *program = basename(conf_word(conf, words, 0));
 
-    return words->count > 2 ? conf_word(&doctor->conf, words, words->count - 1U) : "NAME";
+    if (words->count < 3 || (strcmp(program, "killall") != 0 && strcmp(program, "pkill") != 0))
+        return NULL;
+    return conf_word(conf, words, words->count - 1U);
+}
+
+/* Copies NAME from killall's message "NAME(PID): Operation not permitted". That process must exist,
+ * because other programs report a failed system call in the same form, such as "socket(2)". */
+static bool find_target_in_message(const struct doctor *doctor, const char *detail,
+                                   char ret[static PROCESS_NAME_TEXT])
+{
+    const char *end = strstr(detail, "): " NOT_PERMITTED);
+    const char *pid = end != NULL ? memrchr(detail, '(', (size_t)(end - detail)) : NULL;
+    const char *blank = pid != NULL ? memrchr(detail, ' ', (size_t)(pid - detail)) : NULL;
+
+    if (blank == NULL)
+        return false;
+    (void)snprintf(ret, PROCESS_NAME_TEXT, "%.*s", (int)(pid - blank - 1), blank + 1);
+    return ret[0] != '\0' && doctor_find_process(doctor, ret) != 0;
+}
+
+/* Returns the name of the process that the check was not allowed to signal, or "NAME" if that name
+ * is unknown. Returns NULL if the check has failed for another reason. The result may be `text`. */
+static const char *find_signalled_process(const struct doctor *doctor,
+                                          const struct conf_check *check, const char *detail,
+                                          char text[static PROCESS_NAME_TEXT])
+{
+    if (check == NULL || check->kind != CONF_CHECK_EXEC || strstr(detail, NOT_PERMITTED) == NULL)
+        return NULL;
+    const char *target = find_target_in_command(&doctor->conf, &check->target);
+
+    if (target != NULL)
+        return target;
+    if (find_target_in_message(doctor, detail, text))
+        return text;
+    /* The messages of kill, pkill and BusyBox's killall have a PID, but no name. */
+    return strstr(detail, "kill: ") != NULL || strstr(detail, "killall: ") != NULL ? "NAME" : NULL;
 }
 
 /* Adds causes of a failed check that are visible only on this host. The status reports the failure
@@ -187,6 +225,8 @@ static void say_failed(const struct doctor *doctor, const struct snapshot_check 
 {
     const char *detail = snapshot_text_or(item->detail, "it has not run yet");
     const struct conf_check *check = find_check(doctor, item->name);
+    char text[PROCESS_NAME_TEXT];
+    const char *signalled = find_signalled_process(doctor, check, detail, text);
     char subject[CONF_NAME_MAX + 8];
 
     (void)snprintf(subject, sizeof(subject), "check %s", item->name);
@@ -195,15 +235,12 @@ static void say_failed(const struct doctor *doctor, const struct snapshot_check 
             check->kind == CONF_CHECK_DOCKER ? &check->target : &check->socket;
 
         say_denied(doctor, subject, conf_word(&doctor->conf, socket, 0), line);
-    } else if (check != NULL && check->kind == CONF_CHECK_EXEC &&
-               strstr(detail, IPC_DETAIL_PING) == NULL &&
-               strstr(detail, "Operation not permitted") != NULL) {
+    } else if (signalled != NULL) {
         doctor_say(
             line, DOCTOR_FAIL,
             "%s failed: %s: checks run unprivileged, and cannot signal other users' processes",
             subject, detail);
-        doctor_remedy(line, "Replace 'exec' with 'process = \"%s\"'",
-                      signalled_process(doctor, check));
+        doctor_remedy(line, "Replace 'exec' with 'process = \"%s\"'", signalled);
     } else if (is_hidden_process(doctor, check)) {
         doctor_say(line, DOCTOR_FAIL, "%s: %s for vipgossipd, although the process is running",
                    subject, detail);

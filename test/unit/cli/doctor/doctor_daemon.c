@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's checks of the daemon, its rights and files, and its peers. */
+#include "common/array.h"
 #include "doctor_support.h"
 #include "skip.h"
 
@@ -471,22 +472,57 @@ static void test_failed_checks_are_those_that_the_daemon_names(void **state)
            "ProtectProc=");
 }
 
-/* What people check by keepalived, which runs it as root. */
-static void test_a_check_that_signals_is_told_what_to_write_instead(void **state)
+/* Makes the check run `program -0 argument`, and fail with that message. */
+static void fail_check(struct patient *patient, const char *program, const char *argument,
+                       const char *message)
 {
-    static const char words[] = "/bin/sh\0-0\0haproxy";
-    struct patient *patient = *state;
     struct conf *conf = &patient->doctor.conf;
+    char reply[256];
 
     set_check(patient, CONF_CHECK_EXEC, "");
-    memcpy(conf->words, words, sizeof(words));
+    (void)snprintf(conf->words, sizeof(conf->words), "%s%c-0%c%s", program, 0, 0, argument);
     conf->checks[0].target.count = 3;
-    expect(patient, doctor_programs, DOCTOR_OK, "1 check", "");
-    answer(patient, "{\"checks\": [{\"name\": \"it\", \"ok\": false, \"detail\": \"exit code 1: "
-                    "haproxy(44): Operation not permitted\"}]}");
-    expect(patient, doctor_checks, DOCTOR_FAIL, "cannot signal", "process = \"haproxy\"");
-    conf->checks[0].target.count = 2;
-    expect(patient, doctor_checks, DOCTOR_FAIL, "cannot signal", "process = \"NAME\"");
+    (void)snprintf(reply, sizeof(reply),
+                   "{\"checks\": [{\"name\": \"it\", \"ok\": false, "
+                   "\"detail\": \"exit code 1: %s\"}]}",
+                   message);
+    answer(patient, reply);
+}
+
+/* Such checks are common with keepalived, which runs them as root. */
+static void test_a_check_that_signals_is_told_what_to_write_instead(void **state)
+{
+    static const char *const cases[][4] = {
+        {"/usr/bin/killall", "nginx", "nginx(45): Operation not permitted", "\"nginx\""},
+        {"/usr/bin/pkill", "nginx", "pkill: killing pid 45 failed: Operation not permitted",
+         "\"nginx\""},
+        {"/srv/check", "x", "haproxy(44): Operation not permitted", "\"haproxy\""},
+        {"/srv/check", "x", "/srv/check: 2: kill: Operation not permitted", "\"NAME\""},
+        {"/srv/check", "x", "killall: can't kill pid 44: Operation not permitted", "\"NAME\""},
+        {"/bin/kill", "44", "/bin/kill: (44): Operation not permitted", "\"NAME\""},
+    };
+
+    lay(*state, "/proc/44/comm", "haproxy\n");
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        fail_check(*state, cases[i][0], cases[i][1], cases[i][2]);
+        expect(*state, doctor_checks, DOCTOR_FAIL, "cannot signal", cases[i][3]);
+    }
+}
+
+static void test_a_check_that_sends_no_signal_is_not_told_to_check_a_process(void **state)
+{
+    static const char *const cases[][3] = {
+        {"/bin/ping", "127.0.0.1", "/bin/ping: setuid: Operation not permitted"},
+        {"/usr/sbin/nft", "list", "Error: Operation not permitted"},
+        {"/srv/check", "haproxy", "socket(2): Operation not permitted"},
+        {"/usr/bin/killall", "nginx", "nginx: no process found"},
+    };
+
+    lay(*state, "/proc/44/comm", "haproxy\n");
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        fail_check(*state, cases[i][0], cases[i][1], cases[i][2]);
+        expect(*state, doctor_checks, DOCTOR_OK, "0 of 1 passing", "");
+    }
 }
 
 static void test_a_node_with_two_addresses_is_told_to_add_one(void **state)
@@ -534,6 +570,7 @@ int main(void)
         CHECKED(test_programs_and_sockets_are_looked_at_with_the_eyes_of_the_daemon),
         CHECKED(test_failed_checks_are_those_that_the_daemon_names),
         CHECKED(test_a_check_that_signals_is_told_what_to_write_instead),
+        CHECKED(test_a_check_that_sends_no_signal_is_not_told_to_check_a_process),
         CHECKED(test_a_node_with_two_addresses_is_told_to_add_one),
         CHECKED(test_a_problem_that_status_refers_to_doctor_leads_to_a_log),
     };

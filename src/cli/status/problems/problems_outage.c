@@ -26,8 +26,7 @@ const char *problems_remedy_for_ping(const struct snapshot_check *check)
         strncmp(check->detail, IPC_DETAIL_PING, strlen(IPC_DETAIL_PING)) != 0)
         return NULL;
     return "a check has no privilege for ping. Use a `gateway` check instead; or, under systemd, "
-           "set the check's `user` and run '" SCRIPT_ENABLE "', or set the sysctl "
-           "net.ipv4.ping_group_range to \"0 2147483647\"";
+           "set the check's `user` and run '" SCRIPT_ENABLE "'";
 }
 
 static struct advice_text advise_repair(const struct view *view, const struct snapshot_vip *vip,

@@ -52,8 +52,9 @@ struct failed_run {
     const char *line;
 };
 
-/* Without CAP_NET_RAW, ping needs net.ipv4.ping_group_range. The kernel also refuses to run a ping
- * that has a file capability which the bounding set lacks. */
+/* Without CAP_NET_RAW, ping needs an ICMP socket, which net.ipv4.ping_group_range may allow. Even
+ * then, ping exits if the unit's system call filter refuses its setuid(). The kernel also refuses
+ * to run a ping that has a file capability which the bounding set lacks. */
 static bool is_ping_denied(void)
 {
     const int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, IPPROTO_ICMP);
@@ -61,6 +62,8 @@ static bool is_ping_denied(void)
     if (fd < 0)
         return errno == EACCES;
     (void)close(fd);
+    if (setuid(getuid()) < 0)
+        return errno == EPERM;
     return prctl(PR_CAPBSET_READ, CAP_NET_RAW, 0, 0, 0) == 0 &&
            getxattr("/bin/ping", "security.capability", NULL, 0) > 0;
 }

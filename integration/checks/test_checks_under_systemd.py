@@ -73,7 +73,8 @@ def test_a_socket_that_the_daemon_may_not_use_is_named_with_what_to_type(make_ma
     line = machine.doctor("checks")
     assert line["result"] == "fail", "the only node is unhealthy"
     assert "permission denied on /srv/docker.sock" in line["detail"]
-    assert "chgrp" in line["remedy"]
+    machine.call("sh", "-ec", line["remedy"].split("'")[1])
+    machine.cluster.wait_until(lambda: checks(machine)["docker"][0], "the remedy has worked")
 
 
 @timing.sensitive()

@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: MIT
 """Scripts on a host with a real systemd. Run by `scripts/test --long systemd`. The upgrade of the
 .deb is in packages/test_deb.py."""
+import re
+
 import pytest
 
-from lab import config, netns, paths, systemd
+from lab import config, netns, network, paths, systemd
 
 pytestmark = pytest.mark.long
 SOCKET = "vipgossip-scripts.socket"
@@ -31,6 +33,11 @@ class Host(systemd.Machine):
 
     def service_pid(self):
         return int(self.run("show", "-P", "MainPID", SERVICE))
+
+    def edit_config(self, pattern, replacement):
+        path = self.root / "etc/vipgossip/vipgossip.conf"
+        path.write_text(re.sub(pattern, replacement, path.read_text()))
+        self.sh("systemctl reload vipgossipd")
 
     def stop_daemon(self):
         self.sh("systemctl stop vipgossipd")
@@ -114,3 +121,70 @@ def test_scripts_and_their_background_programs_may_print(boot, user):
     before = len(host.lines("rounds"))
     cluster.wait_until(lambda: len(host.lines("rounds")) > before + 2, "the program prints again")
     host.stop_daemon()
+
+
+# The remedies for a check that the unit keeps from working.
+
+
+def boot_with_failing_check(boot, command):
+    check = {"exec": command, "interval": "200ms", "timeout": "2s"}
+    cluster, host = boot({}, is_enabled=False, min_nodes=1, check={"it": check})
+    cluster.wait_until(lambda: "check_failed" in host.facts()["problem_codes"], "the check fails")
+    return cluster, host
+
+
+def wait_repaired(cluster, host):
+    cluster.wait_until(lambda: host.facts()["checks"][0]["ok"] and host.facts()["status"] == "ok",
+                       "the check passes")
+
+
+@pytest.mark.parametrize("groups", ["1 0", "0 2147483647"], ids=["no_icmp_socket", "icmp_socket"])
+@pytest.mark.parametrize("output", ["", ">/dev/null 2>&1"], ids=["loud", "silent"])
+def test_status_reports_that_ping_lacks_a_privilege_whatever_the_sysctl_allows(boot, groups,
+                                                                               output):
+    cluster, host = boot_with_failing_check(boot, ["/bin/false"])
+    host.host.ns.run("sysctl", f"net.ipv4.ping_group_range={groups}")
+    host.edit_config('"/bin/false"', f'"/bin/sh", "-c", "ping -c 1 127.0.0.1 {output}"')
+    cluster.wait_until(lambda: "ping lacks a privilege" in host.facts()["checks"][0]["detail"],
+                       "status names the cause")
+    advice = host.call("vipgossip", "status").stdout + host.call("vipgossip", "doctor").stdout
+    assert "`gateway`" in advice
+    assert not re.search("ping_group_range|process = |repair the checked", advice)
+
+
+@pytest.mark.parametrize("user", ["root", "nobody"])
+def test_ping_passes_with_a_user_as_status_advises(boot, user):
+    cluster, host = boot_with_failing_check(boot, ["/bin/ping", "-c", "1", "127.0.0.1"])
+    advice = re.search(r"set the check's `user` and run '(.*?)'",
+                       " ".join(host.facts()["problem_remedies"]))
+    host.sh(advice[1])
+    host.edit_config("exec = ", f'user = "{user}"  exec = ')
+    wait_repaired(cluster, host)
+
+
+def test_a_gateway_check_replaces_ping_as_status_advises(boot):
+    cluster, host = boot_with_failing_check(boot, ["/bin/ping", "-c", "1", "127.0.0.1"])
+    assert "Use a `gateway` check" in " ".join(host.facts()["problem_remedies"])
+    host.edit_config("exec = .*", f'gateway = "{cluster.net.hosts[network.CLIENT].v4}"')
+    wait_repaired(cluster, host)
+
+
+@pytest.mark.parametrize("command", [["/usr/bin/killall", "-0", "systemd"],
+                                     ["/usr/bin/pkill", "-0", "-x", "systemd"],
+                                     ["/bin/sh", "-c", "killall -0 systemd || exit 1"]],
+                         ids=["killall", "pkill", "script"])
+def test_a_process_check_replaces_a_signal_as_doctor_advises(boot, command):
+    cluster, host = boot_with_failing_check(boot, command)
+    advice = re.search("Replace 'exec' with '(.*?)'", host.call("vipgossip", "doctor").stdout)
+    host.edit_config("exec = .*", advice[1])
+    wait_repaired(cluster, host)
+
+
+def test_a_script_that_the_unit_hides_runs_after_doctors_fix(boot):
+    cluster, host = boot_with_failing_check(boot, ["/home/check"])
+    host.sh("printf '#!/bin/sh\\n' >/home/check; chmod 755 /home/check")
+    line = host.doctor("programs")
+    assert "ProtectHome=" in line["detail"]
+    host.sh(re.search("'(.*?)'", line["remedy"])[1])
+    host.sh("systemctl reload vipgossipd")
+    wait_repaired(cluster, host)

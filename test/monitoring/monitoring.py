@@ -148,6 +148,38 @@ class UptimeKuma(unittest.TestCase):
         self.assertEqual(self.push(3, "UNKNOWN: no daemon answers")["status"], "down")
 
 
+class Manual(unittest.TestCase):
+    """The lines of docs/MONITORING.md find the programs of a package and of the tarball."""
+
+    PREFIXES = ("/usr", "/usr/local")
+    CRON_PATH = "/usr/bin:/bin"
+
+    def setUp(self):
+        page = (ROOT / "docs/MONITORING.md").read_text(encoding="utf-8")
+        self.blocks = re.findall(r"^```\n(.*?)^```$", page, re.M | re.S)
+
+    def path_of_cron_job(self, command):
+        job, = [block for block in self.blocks if f"* * * * * root {command}" in block]
+        path = re.search(r"^PATH=(.*)\n(?=\*)", job, re.M)
+        return (path[1] if path else self.CRON_PATH).split(":")
+
+    def test_the_textfile_job_finds_vipgossip(self):
+        path = self.path_of_cron_job("cd /var/lib/prometheus/node-exporter")
+        for prefix in self.PREFIXES:
+            self.assertIn(f"{prefix}/bin", path)
+
+    def test_the_push_job_finds_its_script_and_vipgossip(self):
+        path = self.path_of_cron_job("uptime-kuma")
+        for prefix in self.PREFIXES:
+            self.assertIn(f"{prefix}/share/vipgossip/monitoring", path)
+            self.assertIn(f"{prefix}/bin", path)
+
+    def test_the_sudo_rule_allows_the_check_and_nothing_else(self):
+        rule, = [block for block in self.blocks if "NOPASSWD: " in block]
+        self.assertEqual(rule.strip().partition("NOPASSWD: ")[2].split(", "),
+                         [f"{prefix}/bin/vipgossip status --perfdata" for prefix in self.PREFIXES])
+
+
 if __name__ == "__main__":
     PROGRAM = pathlib.Path(sys.argv.pop(1)).resolve()
     unittest.main(verbosity=2)

@@ -136,7 +136,8 @@ struct globals plan_globals(const struct plan *plan, unsigned node)
             ret.refresh = host->globals.refresh;
         if (host->globals.script_user != NULL)
             ret.script_user = host->globals.script_user;
-        /* Within a file, this default applies only to later instances, which have it already. */
+        /* vrrp_down_timer_adverts applies only to the instances below it. For a file that has
+         * instances, model_read() has seen to that. */
         if (host->globals.down_adverts != 0 && host->instances == NULL)
             ret.down_adverts = host->globals.down_adverts;
         if (host->globals.version != 0)

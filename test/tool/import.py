@@ -125,8 +125,9 @@ class Files(unittest.TestCase):
             self.read(f"global_defs {{\n{line}\n}}\n{PLAIN}".encode(), code)
             return run("f.conf", cwd=self.directory).stderr.decode()
 
-        self.assertIn(": ExecStartPre=/bin/sleep 5.5\n", notes("vrrp_startup_delay 5.5", 1))
-        self.assertIn("/bin/sleep 120 and TimeoutStartSec=", notes("vrrp_delay_after_boot 120", 1))
+        self.assertRegex(notes("vrrp_startup_delay 5.5", 1),
+                         "migrate prepare.*UPGRADE.md.*: ExecStart=/bin/sleep 5.5\n")
+        self.assertIn(": ExecStart=/bin/sleep 120\n", notes("vrrp_delay_after_boot 120", 1))
         self.assertEqual(notes("vrrp_startup_delay 0", 0), "")
 
     def test_addresses_on_more_than_32_interfaces_are_refused(self):

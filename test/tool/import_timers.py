@@ -84,11 +84,10 @@ class Preemption(Conversions):
             self.convert(0, defaults("script_user nobody")
                          + web(f'{inside}\nnotify_backup "/bin/sleep 10"'))
 
-    def test_a_startup_delay_is_added(self):
+    def test_a_startup_delay_is_not_added(self):
         self.assert_delays(
-            1, (defaults("vrrp_startup_delay 5.5") + web("preempt_delay 2"), "11500ms"),
-            (defaults("vrrp_delay_after_boot 30\nvrrp_startup_delay 5") + web(), "34s"),
-            (defaults("vrrp_startup_delay 4000") + web(), "3600s"),
+            1, (defaults("vrrp_startup_delay 5.5") + web("preempt_delay 2"), "6s"),
+            (defaults("vrrp_delay_after_boot 30\nvrrp_startup_delay 5") + web(), "4s"),
             (defaults("vrrp_startup_delay 5") + web("nopreempt"), "never"))
 
     def test_a_sync_group_waits_for_its_slowest_instance(self):

@@ -13,11 +13,10 @@ enum handling {
     CONVERTED, /* another module converts or reports it, or it has no effect on behaviour */
     INFO,      /* gets a NOTE_INFO */
     REVIEW,    /* gets a NOTE_REVIEW */
-    DELAY,     /* the same, followed by the unit's lines for a delay of that many seconds */
+    DELAY,     /* the same, followed by the unit's line for a delay of that many seconds */
 };
 
-#define UNKNOWN_SHOWN_MAX 3     /* avoids a flood of notes if the wrong file is passed */
-#define UNIT_DELAY_MAX_MS 60000 /* systemd allows 90 s for a start */
+#define UNKNOWN_SHOWN_MAX 3 /* avoids a flood of notes if the wrong file is passed */
 
 struct keyword {
     const char *name;
@@ -42,9 +41,10 @@ struct keyword {
 #define WHY_HOST_SETTING                                                                      \
     "not converted. Move it to the network configuration of the host. keepalived removes it " \
     "when it stops, so apply that configuration as soon as 'prepare' or 'finish' has stopped it."
-#define WHY_START_DELAY                                                                         \
-    "delays only preemption in the result. To delay every start instead, subtract it from any " \
-    "preempt_delay, run 'systemctl edit vipgossipd' and add under [Service]:"
+#define WHY_START_DELAY                                                                       \
+    "not part of the result. 'vipgossip migrate prepare' makes vipgossipd wait that long at " \
+    "boot. "                                                                                  \
+    "If you do not use that command, add the unit from '1.6.4 to 1.6.5' in docs/UPGRADE.md, with:"
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */
 static const struct keyword sections[] = {
@@ -256,12 +256,9 @@ static const struct keyword *table_of(const char *section)
 static void note_delay(struct notes *notes, const struct note *what, const struct keyword *keyword,
                        const char *seconds)
 {
-    const int64_t delay_ms = value_ms(notes->arena, seconds, -1);
-
-    if (delay_ms != 0)
-        note_add(notes, what, "%s: %s ExecStartPre=/bin/sleep %.32s%s", keyword->name,
-                 keyword->reason, seconds,
-                 delay_ms > UNIT_DELAY_MAX_MS ? " and TimeoutStartSec=infinity" : "");
+    if (value_ms(notes->arena, seconds, -1) != 0)
+        note_add(notes, what, "%s: %s ExecStart=/bin/sleep %.32s", keyword->name, keyword->reason,
+                 seconds);
 }
 
 static void note_keyword(struct notes *notes, const struct statement *statement,

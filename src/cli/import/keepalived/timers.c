@@ -67,7 +67,6 @@ struct timers timers_compute(const struct instance *instance, const struct globa
 
     /* The skew, which depends on the priority, is less than one advert. */
     ret.master_down_ms = (ret.down_adverts + 1) * ret.advert_ms;
-    ret.return_ms = value_max(globals->startup_delay_ms, globals->delay_after_boot_ms) +
-                    compute_return_ms(instance, &ret);
+    ret.return_ms = compute_return_ms(instance, &ret);
     return ret;
 }

@@ -143,9 +143,6 @@ struct globals plan_globals(const struct plan *plan, unsigned node)
         if (host->globals.version != 0)
             ret.version = host->globals.version;
         ret.is_strict |= host->globals.is_strict;
-        ret.startup_delay_ms = value_max(ret.startup_delay_ms, host->globals.startup_delay_ms);
-        ret.delay_after_boot_ms =
-            value_max(ret.delay_after_boot_ms, host->globals.delay_after_boot_ms);
     }
     return ret;
 }

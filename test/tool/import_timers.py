@@ -140,5 +140,115 @@ class Failover(Conversions):
                 "10.1.0.9/24 dev eth1", inside=f"down_timer_adverts {count}")))
 
 
+def script(lines, command="/bin/true"):
+    """Commas separate the lines."""
+    lines = lines.replace(", ", "\n")
+    return f'vrrp_script c {{\nscript "{command}"\nuser nobody\n{lines}\n}}\n'
+
+
+def master(inside):
+    return web(f"state MASTER\npriority 101\n{inside}")
+
+
+TRACK = "track_script { c }\n"
+
+
+class Patience(Conversions):
+    """A check with a weight rides out the failures that keepalived's backup did."""
+
+    def counts(self, *texts, code=0):
+        """Returns "RISE FALL" for each check."""
+        found = re.findall(r"^    (?:rise|fall) = (\d+)", self.convert(code, *texts), re.M)
+        return [" ".join(pair) for pair in zip(found[::2], found[1::2])]
+
+    def test_a_script_gets_the_runs_that_fit_into_all_missed_adverts_but_one(self):
+        for lines, inside, wanted in (
+                ("interval 2", "", "1 2"), ("interval 1", "", "1 3"), ("interval 3", "", "1 1"),
+                ("interval 0.5", "", "1 5"), ("interval 2, fall 3", "", "1 4"),
+                ("interval 1, rise 2, fall 2", "", "2 3"), ("interval 2, rise 2", "", "2 1"),
+                ("rise 9", "", "9 1"), ("interval 2", "advert_int 3", "1 4"),
+                ("", "down_timer_adverts 10", "1 10"), ("", "down_timer_adverts 1", "1 1"),
+                ("", "advert_int 0.2", "1 3"), ("", "advert_int 0.2\nversion 3", "1 1"),
+                ("interval 2", "preempt_delay 300", "1 2"), ("fall 99", "", "1 100")):
+            with self.subTest(f"{lines}; {inside}"):
+                text = script(f"weight 2, {lines}") + master(TRACK + inside)
+                self.assertEqual(self.counts(text), [wanted])
+
+    def test_a_comment_has_the_former_value(self):
+        said = self.convert(0, script("weight -20, fall 2") + master(TRACK))
+        self.assertRegex(said, r"\n    # Raised from 2, because .*\n(    #.*\n)*    fall = 4\n")
+        self.assertNotIn("Raised", self.convert(0, script("weight 2, interval 5") + web(TRACK)))
+
+    def test_a_standby_needs_two_successes_unless_that_takes_longer_than_keepalived_did(self):
+        for lines, wanted in (("interval 2", "2 2"), ("interval 4", "2 1"), ("interval 5", "1 1"),
+                              ("rise 2", "2 2")):
+            self.assertEqual(self.counts(script(f"weight 2, {lines}") + web(TRACK)), [wanted])
+        cross = master(TRACK) + instance("10.1.0.8", number=52, inside=TRACK)
+        self.assertEqual(self.counts(script("weight 2") + cross), ["2 3"])
+
+    def test_a_check_that_ends_up_without_a_weight_is_left_alone(self):
+        self.assertEqual(self.counts(script("") + master(TRACK)), ["1 1"])
+        self.assertEqual(self.counts(script("weight 2") + master("track_script { c weight 0 }")),
+                         ["1 1"])
+        group = "vrrp_sync_group g {\ngroup { v51eth0 }\n}\n"
+        self.assertEqual(self.counts(group + master("track_interface { eth1 weight -5 }"), code=1),
+                         ["1 1"])
+
+    def test_a_script_is_left_alone_only_if_it_is_known_to_stop_keepalived(self):
+        stops = script("weight 2", "/bin/sh -c 'pidof nginx || systemctl stop keepalived'")
+        unreadable = script("weight 2, user root", "/no/such/check")
+        self.assertEqual(self.counts(stops + master(TRACK), code=1), ["1 1"])
+        self.assertEqual(self.counts(unreadable + master(TRACK), code=1), ["1 3"])
+
+    def test_a_long_timeout_limits_the_runs_unless_the_check_cannot_hang(self):
+        for timeout, wanted in ((2, "1 3"), (3, "1 2"), (5, "1 2"), (6, "1 1")):
+            text = script(f"weight 2, timeout {timeout}") + master(TRACK)
+            self.assertEqual(self.counts(text), [wanted])
+            self.assertEqual("set fall = 3." in self.convert(0, text), wanted != "1 3")
+        built_in = script("weight 2, timeout 9", "pidof a")
+        self.assertEqual(self.counts(built_in + master(TRACK)), ["1 3"])
+
+    def test_a_rise_above_1_limits_the_runs_so_that_a_crash_loop_is_noticed(self):
+        self.assertEqual(self.counts(script("weight 2, rise 2") + master(TRACK + "advert_int 5")),
+                         ["2 2"])
+
+    def test_a_process_keeps_its_own_delays(self):
+        for lines, inside, wanted in (("", "", "1 3"), ("terminate_delay 4", "", "1 7"),
+                                      ("fork_delay 1", "", "2 2"), ("delay 2", "", "3 3"),
+                                      ("", "advert_int 0.2\nversion 3", "1 2")):
+            process = f"vrrp_track_process p {{\nprocess a\nweight 9\n{lines}\n}}\n"
+            self.assertEqual(self.counts(process + master(f"track_process {{ p }}\n{inside}")),
+                             [wanted])
+
+    def test_a_link_is_polled_as_often_as_adverts_were_sent(self):
+        for advert, interval, fall in (("1", "1s", 3), ("0.2", "200ms", 3), ("2", "1s", 5),
+                                       ("0.02", "100ms", 2)):
+            said = self.convert(0, master("track_interface { eth1 weight -5 }\nversion 3\n"
+                                       f"advert_int {advert}"))
+            self.assertRegex(said, f"(?s)    interval = {interval}\n.*    fall = {fall}\n")
+
+    def test_a_positive_weight_in_the_result_waits_in_both_directions(self):
+        self.assertEqual(self.counts(script("weight -5 reverse") + master(TRACK)), ["3 3"])
+        for weight, wanted in ((-5, "1 3"), (5, "3 3")):
+            file = f"track_file f {{\nfile /no/such\nweight {weight}\n}}\n"
+            self.assertEqual(self.counts(file + master("track_file { f }"), code=1), [wanted])
+
+    def test_each_vip_has_the_patience_of_its_instance_or_sync_group(self):
+        def two(inside):
+            return script("weight 2") + master(TRACK) + instance(
+                "10.1.0.8", number=52, inside=f"state MASTER\npriority 101\n{inside}")
+
+        group = "vrrp_sync_group g {\ngroup { v51eth0 v52eth0 }\nsync_group_tracking_weight\n}\n"
+        self.assertEqual(self.counts(two(TRACK)), ["1 3"])
+        self.assertEqual(self.counts(two("track_script { c weight 0 }")), ["1 3", "1 1"])
+        self.assertEqual(self.counts(two(TRACK + "advert_int 2")), ["1 3", "1 5"])
+        self.assertEqual(self.counts(group + two(TRACK + "advert_int 2")), ["1 5"])
+
+    def test_the_files_of_all_nodes_share_one_check_with_the_shortest_patience(self):
+        self.assertEqual(self.counts(script("weight 2") + master(TRACK + "down_timer_adverts 9"),
+                                     script("weight 2") + web(TRACK + "down_timer_adverts 4")),
+                         ["2 4"])
+
+
 if __name__ == "__main__":
     unittest.main(verbosity=2)

@@ -17,6 +17,7 @@
  *   plan_route        routes
  *   plan_vip          VIPs
  *   plan_node         nodes
+ *   patience          the higher `fall` and `rise` of a check with a weight
  *   advice            what to change for scripts that stop keepalived, or that need time
  *   program           a script's command and user, or the built-in check that replaces it
  *   reliance          finds scripts that control keepalived itself, or rely on its wait

@@ -67,6 +67,8 @@ struct timers timers_compute(const struct instance *instance, const struct globa
 
     /* The skew, which depends on the priority, is less than one advert. */
     ret.master_down_ms = (ret.down_adverts + 1) * ret.advert_ms;
+    /* The last advert that a backup has accepted may be almost one interval old. */
+    ret.patience_ms = (ret.down_adverts - 1) * ret.advert_ms;
     ret.return_ms = compute_return_ms(instance, &ret);
     return ret;
 }

@@ -13,9 +13,11 @@
 
 #include "conf/conf.h"
 
-#define HOSTS_MAX    64
-#define DELAY_NEVER  (-1)
-#define DELAY_MAX_MS 3600000
+#define HOSTS_MAX             64
+#define DELAY_NEVER           (-1)
+#define DELAY_MAX_MS          3600000
+#define CHECK_INTERVAL_MIN_MS 100
+#define CHECK_COUNT_MAX       100 /* of `rise` and `fall` */
 
 /* A cluster node: a host whose keepalived configuration was passed to import. */
 struct plan_node {
@@ -65,13 +67,17 @@ struct plan_check {
     int64_t timeout_ms; /* 0: default */
     int rise;
     int fall;
+    int added_rise; /* the parts of `rise` and `fall` that stand for keepalived's patience */
+    int added_fall;
     int weight; /* 0: none */
     bool rises_at_start;
     bool accepts_any_status;
     bool is_insecure;
-    bool may_stop;  /* its script may stop keepalived */
-    uint32_t vips;  /* bit per VIP */
-    uint64_t nodes; /* bit per node whose file has this check for these VIPs */
+    bool is_script;           /* it was a vrrp_script, even if it is built in now */
+    bool mentions_keepalived; /* its script does */
+    bool may_stop;            /* the same, or its script cannot be read */
+    uint32_t vips;            /* bit per VIP */
+    uint64_t nodes;           /* bit per node whose file has this check for these VIPs */
 };
 
 struct plan_notify {

@@ -11,6 +11,7 @@
 
 #include "keepalived/keyword.h"
 #include "plan/advice.h"
+#include "plan/patience.h"
 #include "plan/program.h"
 
 #include "script/script.h"
@@ -30,13 +31,11 @@ struct track {
 };
 
 #define WEIGHT_MAX         254
-#define INTERVAL_MIN_MS    100
 #define INTERVAL_MAX_MS    3600000
 #define TIMEOUT_MIN_MS     10
 #define TIMEOUT_MAX_MS     60000
 #define TIMEOUT_DEFAULT_MS 10000 /* timeout of checks that had none in keepalived */
 #define STARTUP_ADVERTS    3
-#define COUNT_MAX          100
 /* A shell test that passes if the file is missing or contains only 0. */
 #define FILE_IS_ZERO "! grep -qsv '^[[:blank:]]*0*[[:blank:]]*$' \"$1\""
 #define HAS_CARRIER  "ip -o link show dev \"$1\" | grep -q LOWER_UP"
@@ -167,6 +166,8 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
                       .vips = UINT32_C(1) << track->vip,
                       .has_weight = track->weight != 0,
                       .timeout_ms = value_clamp(ret->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS)});
+    ret->is_script = true;
+    ret->mentions_keepalived = program.reliance.is_found;
     ret->may_stop = program_may_stop(&program);
     ret->values = ret->exec = program.exec;
     if (builtin_find(plan->arena, &program.words, &builtin)) {
@@ -202,8 +203,8 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
             STARTUP_ADVERTS * value_clamp(plan->interval_ms, ADVERT_DEFAULT_MS, INTERVAL_MAX_MS);
         const int64_t listen_ms = value_clamp(plan->down_ms, least_ms, INTERVAL_MAX_MS);
 
-        ret->interval_ms = INTERVAL_MIN_MS;
-        ret->rise = (int)value_clamp(listen_ms / INTERVAL_MIN_MS, 1, COUNT_MAX);
+        ret->interval_ms = CHECK_INTERVAL_MIN_MS;
+        ret->rise = (int)value_clamp(listen_ms / CHECK_INTERVAL_MIN_MS, 1, CHECK_COUNT_MAX);
     }
     ret->values =
         value_is_interface(plan->arena, name) ? plan_concat(plan, LIST(name), NULL) : NULL;
@@ -252,17 +253,17 @@ static void limit_timing(struct plan *plan, const struct track *track, struct pl
 {
     const struct plan_check wanted = *check;
 
-    check->interval_ms = value_clamp(check->interval_ms, INTERVAL_MIN_MS, INTERVAL_MAX_MS);
+    check->interval_ms = value_clamp(check->interval_ms, CHECK_INTERVAL_MIN_MS, INTERVAL_MAX_MS);
     if (check->timeout_ms > 0)
         check->timeout_ms = value_clamp(check->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS);
-    check->rise = (int)value_clamp(check->rise, 1, COUNT_MAX);
-    check->fall = (int)value_clamp(check->fall, 1, COUNT_MAX);
+    check->rise = (int)value_clamp(check->rise, 1, CHECK_COUNT_MAX);
+    check->fall = (int)value_clamp(check->fall, 1, CHECK_COUNT_MAX);
     if (check->interval_ms != wanted.interval_ms || check->timeout_ms < wanted.timeout_ms ||
         check->rise < wanted.rise || check->fall < wanted.fall)
         note_add(plan->notes, REVIEW_AT(track->member.statement->place),
                  "%s %.64s: the timing was adjusted. The limits are an interval of 100ms to 60m, a "
                  "timeout of 1m, and %d for rise and fall.",
-                 model_track_keywords[track->kind], track->member.text, COUNT_MAX);
+                 model_track_keywords[track->kind], track->member.text, CHECK_COUNT_MAX);
 }
 
 /* Fills in the check's test and timing. Returns false, after a note, if it cannot be converted. */
@@ -491,6 +492,7 @@ static void add_to_plan(struct plan *plan, struct plan_check *check, unsigned vi
     if ((runs_elsewhere || check->nodes != plan->vips[vip].candidates) &&
         !restrict_to_nodes(plan, check))
         return;
+    patience_add(plan, &plan->vips[vip], check);
     while (i < plan->check_count &&
            !(is_same(&plan->checks[i], check) && plan->checks[i].nodes == check->nodes))
         i++;

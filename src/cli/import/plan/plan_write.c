@@ -216,6 +216,26 @@ static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip 
     (void)fprintf(out, "}\n");
 }
 
+static void write_counts(const struct plan *plan, FILE *out, const struct plan_check *check)
+{
+    if (check->added_rise > 0)
+        write_comment(
+            out, "    ",
+            arena_format(plan->arena,
+                         "Raised from %d, because keepalived did not move the VIP as soon "
+                         "as a run succeeded, for example when a shared backend returned.",
+                         check->rise - check->added_rise));
+    (void)fprintf(out, "    rise = %d\n", check->rise);
+    if (check->added_fall > 0)
+        write_comment(out, "    ",
+                      arena_format(plan->arena,
+                                   "Raised from %d, because keepalived's backup waited before it "
+                                   "preempted, so a brief failure did not move the VIP. Lower it "
+                                   "for a faster failover, or if you delete the weight.",
+                                   check->fall - check->added_fall));
+    (void)fprintf(out, "    fall = %d\n", check->fall);
+}
+
 static void write_check(const struct plan *plan, FILE *out, const struct plan_check *check)
 {
     const char *names[VIPS_MAX];
@@ -233,7 +253,7 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
         write_duration(plan, out, "    interval", check->interval_ms);
     if (check->timeout_ms > 0)
         write_duration(plan, out, "    timeout", check->timeout_ms);
-    (void)fprintf(out, "    rise = %d\n    fall = %d\n", check->rise, check->fall);
+    write_counts(plan, out, check);
     if (check->rise > 1 && !check->rises_at_start)
         (void)fprintf(out, "    rise_at_start = false\n");
     if (check->weight != 0)

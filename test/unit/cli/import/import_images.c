@@ -182,6 +182,22 @@ static void remove_advised_delay(struct conf *conf)
     }
 }
 
+/* Only import raises the counts of a check with a weight. It must then report the difference. */
+static void remove_reported_patience(struct conf *conf)
+{
+    for (struct conf_check *one = conf->checks; one < conf->checks + conf->check_count; one++) {
+        char report[128] = "";
+        char *rest = NULL;
+
+        (void)buffer_append(report, sizeof(report), "check %s has rise = ", one->name);
+        const char *found = strstr(reading.notes, report);
+        if (found == NULL)
+            continue;
+        one->rise = (uint8_t)strtol(found + strlen(report), &rest, 10);
+        one->fall = (uint8_t)strtol(rest + strlen(" and fall = "), NULL, 10);
+    }
+}
+
 static void assert_both_readers(const struct example *examples, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -189,6 +205,7 @@ static void assert_both_readers(const struct example *examples, size_t count)
         assert_reading(&examples[i], "the daemon");
         read_by_import(&examples[i]);
         remove_advised_delay(&reading.conf);
+        remove_reported_patience(&reading.conf);
         assert_reading(&examples[i], "import");
     }
 }

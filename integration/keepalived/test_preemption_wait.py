@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """After an import, a host takes a VIP back no sooner than under keepalived, and not much later.
-Run by `scripts/test --long import`."""
+A brief fault moves the VIP no more often. Run by `scripts/test --long import`."""
 import contextlib
 import re
 import shutil
@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from lab import cluster, daemon, network, parity, timing
+from lab import cluster, daemon, network, parity, timing, watch
 
 pytestmark = [pytest.mark.long, pytest.mark.root("switch users"),
               pytest.mark.skipif(not shutil.which("keepalived"),
@@ -18,12 +18,15 @@ PRIORITIES = {"n1": 150, "n2": 100}
 PATIENCE_SECONDS = 30
 # Import assumes the longest skew and the worst phase of the adverts, and the daemon has to start.
 LATER_SECONDS = 3.5
+# This covers a move away and back, and the preempt_delay of a standby whose check has recovered.
+SETTLE_SECONDS = 7
 FILE = """global_defs {{
     script_user nobody
     {defaults}
 }}
 vrrp_script service {{
-    script "/usr/bin/test ! -e {fails}"
+    script "{check} {fails}"
+    interval {interval}
     weight {weight}
 }}
 vrrp_instance web {{
@@ -36,6 +39,8 @@ vrrp_instance web {{
     {inside}
 }}
 """
+# The file in its argument makes every run fail, and the one that ends in .once a single run.
+CHECK = '#!/bin/sh\n! rm "$1.once" 2>/dev/null && [ ! -e "$1" ]\n'
 TRACK = "track_script {\nservice\n}\n"
 AH = "authentication {\nauth_type AH\nauth_pass secret\n}\n"
 
@@ -43,22 +48,30 @@ AH = "authentication {\nauth_type AH\nauth_pass secret\n}\n"
 class Pair:
     """Two hosts that run one product. Only n1's instance has the lines of `preferred`."""
 
-    def __init__(self, stack, product, inside="", preferred="", defaults="", weight=0):
+    def __init__(self, stack, product, inside="", preferred="", defaults="", weight=0, interval=1):
         self.directory = stack.enter_context(parity.scripts())
+        check = self.directory / "check"
+        check.write_text(CHECK)
         self.net = network.Network(len(PRIORITIES), client=False)
         stack.callback(self.net.close)
         self.daemons = {}
         for name, priority in PRIORITIES.items():
+            self.net.hosts[name].ns.ip("link add eth1 up type veth peer name cable",
+                                       "link set cable up")
             one = self.daemons[name] = product(self.net.hosts[name], self.directory / name)
             stack.callback(one.close)
             one.file.write_text(FILE.format(
-                defaults=defaults, fails=self.flag(name), weight=weight, priority=priority,
-                vip=cluster.VIP, inside=f"{inside}\n{preferred if name == 'n1' else ''}"))
+                defaults=defaults, check=check, fails=self.flag(name), weight=weight,
+                interval=interval, priority=priority, vip=cluster.VIP,
+                inside=f"{inside}\n{preferred if name == 'n1' else ''}"))
             if product is daemon.Vipgossip:
                 convert(one)
 
     def flag(self, name):
         return self.directory / f"{name}.fails"
+
+    def set_cable(self, state):
+        self.net.hosts["n1"].ns.ip(f"link set cable {state}")
 
     def start(self, name):
         one = self.daemons[name]
@@ -151,3 +164,59 @@ def test_the_wait_delays_neither_a_cold_start_nor_a_failover_by_weight(stack):
     pair = Pair(stack, daemon.Vipgossip, TRACK + "preempt_delay 600", weight=-60)
     seconds_until("n1", [pair], lambda pair: [pair.start(name) for name in PRIORITIES])
     seconds_until("n2", [pair], lambda pair: pair.flag("n1").touch())
+
+
+def fail_once(pair):
+    once = pair.directory / "n1.fails.once"
+    once.touch()
+    timing.wait(lambda: not once.exists(), 5, lambda: time.sleep(0.05), lambda: "no check has run")
+
+
+def flap_link(pair):
+    pair.set_cable("down")
+    time.sleep(1.5)
+    pair.set_cable("up")
+
+
+def fail_everywhere(pair):
+    """The holder fails first. The fault ends just after a run there, so the standby is the first to
+    notice that."""
+    pair.flag("n1").touch()
+    time.sleep(1)
+    pair.flag("n2").touch()
+    time.sleep(4)
+    fail_once(pair)
+    time.sleep(0.1)
+    for name in PRIORITIES:
+        pair.flag(name).unlink()
+
+
+def count_moves(pair, fault):
+    """Returns how often the VIP arrived on a host during two such faults."""
+    with contextlib.closing(watch.Watch(pair.net)) as seen:
+        for _ in range(2):
+            time.sleep(SETTLE_SECONDS)
+            fault(pair)
+        time.sleep(SETTLE_SECONDS)
+        return sum(map(len, seen.intervals(cluster.VIP).values())) - 1
+
+
+def break_script(pair):
+    pair.flag("n1").touch()
+
+
+@pytest.mark.parametrize("settings, brief, lasting", (
+    ({"inside": TRACK, "interval": 2}, fail_once, break_script),
+    ({"inside": "track_interface {\neth1 weight -60\n}"}, flap_link,
+     lambda pair: pair.set_cable("down")),
+    ({"inside": TRACK, "preferred": "state MASTER"}, fail_everywhere, break_script),
+), ids=("once", "link", "everywhere"))
+@timing.sensitive(stall_ms=500)
+def test_a_brief_fault_moves_the_vip_no_more_often_than_under_keepalived(stack, settings, brief,
+                                                                         lasting):
+    pairs = both(stack, weight=60, **settings)
+    seconds_until("n1", pairs, lambda pair: [pair.start(name) for name in PRIORITIES])
+    assert [count_moves(pair, brief) for pair in pairs] == [0, 0]
+    old, new = seconds_until("n2", pairs, lasting)
+    # The two products run the check up to an interval apart.
+    timing.assert_below(new * 1000, (old + settings.get("interval", 1)) * 1000)

@@ -12,10 +12,11 @@ bool doctor_keepalived_only_balances(const struct doctor *doctor)
            survey_only_balances(survey_keepalived(doctor->root, pid, &doctor->conf));
 }
 
-/* A virtual_server contains the VIP too, but does not add it. */
 const struct conf_address *doctor_find_keepalived_file(const struct doctor *doctor,
                                                        char ret_path[static DOCTOR_PATH_MAX])
 {
+    /* The search below would also find the VIP in a virtual_server section. That is no conflict,
+     * because keepalived adds only the addresses of a vrrp_instance to the host. */
     if (doctor_keepalived_only_balances(doctor))
         return NULL;
     for (unsigned i = 0; doctor->has_conf && i < doctor->conf.address_count; i++) {

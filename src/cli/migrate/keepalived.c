@@ -189,8 +189,9 @@ bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)
     return is_untied && is_in_its_unit;
 }
 
-/* A running unit may own a keepalived outside its control group, as with `docker run`, so only the
- * stop shows whether it does. */
+/* A keepalived outside the unit's control group may still belong to the unit, for example if the
+ * unit runs `docker run`. keepalived_can_stop() therefore accepts any keepalived while the unit is
+ * active, and this function checks afterwards that the process has ended with the unit. */
 bool keepalived_confirm_stop(const char *name, const struct conf *conf, FILE *err)
 {
     const int64_t end_ms = clock_now_ms() + EXIT_MS;

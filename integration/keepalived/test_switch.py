@@ -377,6 +377,34 @@ def test_the_last_daemon_stays_if_keepalived_cannot_start(make_hosts, more):
     hosts.assert_keepalived_fails_over()
 
 
+@pytest.mark.two_holders("keepalived starts beside vipgossipd")
+@pytest.mark.parametrize("setting", ("vrrp_startup_delay 6", "vrrp_down_timer_adverts 9"))
+def test_the_last_daemon_serves_until_a_slow_keepalived_is_master(make_hosts, setting):
+    hosts = make_hosts(1)
+    hosts.start(defaults=setting)
+    hosts.master.shell(f"{PREPARE} && systemctl stop keepalived")
+    hosts.wait_served("n1")
+    hosts.cluster.wait_until(lambda: hosts.master.facts()["vips"][0]["holder"], "n1 holds the VIP")
+    said = hosts.master.shell("vipgossip migrate back")
+    assert hosts.server() == "n1" and not hosts.master.runs("vipgossipd")
+    assert ("needs up to 10" in said) == ("startup_delay" in setting), said
+
+
+@pytest.mark.two_holders("the kernel of a host without power")
+def test_a_prepared_backup_lets_a_slow_keepalived_replace_a_dead_master(make_hosts):
+    """n3 is not prepared, so its keepalived takes the VIP whatever n2 does."""
+    hosts = make_hosts(3)
+    hosts.start(defaults="vrrp_down_timer_adverts 10")
+    second, third = hosts.all[1:]
+    third.put(CONF, second.path(CONF).read_text().replace("priority 100", "priority 50"))
+    third.shell("systemctl start nginx keepalived")
+    for host in hosts.master, second:
+        host.shell(f"sed -i /pause_tolerance/d /etc/vipgossip/vipgossip.conf && {PREPARE}")
+    hosts.cluster.wait_until(lambda: second.facts()["vips"][0]["taken_on"], "n2 knows the master")
+    hosts.master.cut_power()
+    assert hosts.cluster.wait_until(hosts.server, "a host serves the client", 30) == "n3"
+
+
 def test_the_way_back_works_with_an_init_script(make_hosts):
     hosts = make_hosts()
     with open("/etc/init.d/keepalived", encoding="utf-8") as script:

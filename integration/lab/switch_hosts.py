@@ -69,10 +69,13 @@ class Hosts:
     def each(self, line: str) -> list[str]:
         return [host.shell(line) for host in self.all]
 
-    def start(self, more: str = "", command: str = "systemctl enable --now keepalived") -> None:
-        """Starts keepalived, and imports its configuration. Without scripts, nginx always runs."""
+    def start(self, more: str = "", command: str = "systemctl enable --now keepalived",
+              defaults: str = "") -> None:
+        """Starts keepalived, and imports its configuration. Without scripts, nginx always runs.
+        `more` goes into the instance, and `defaults` into global_defs."""
         for host, priority in zip(self.all, (150, 100)):
-            host.put(CONF, INSTANCE.format(priority=priority, vip=VIP, more=more))
+            host.put(CONF, (f"global_defs {{\n{defaults}\n}}\n" if defaults else "")
+                     + INSTANCE.format(priority=priority, vip=VIP, more=more))
             host.shell(f"systemctl daemon-reload; {'' if more else 'systemctl start nginx;'}"
                        + command)
             self.wait_served("n1")

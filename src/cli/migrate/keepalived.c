@@ -19,6 +19,9 @@
 #define EXIT_MS 10000 /* a container's processes end a little later than its unit */
 #define POLL_MS 100
 
+#define SECOND_MS       1000
+#define DEFAULT_ADVERTS 4 /* keepalived's default master-down time, including the skew */
+
 /* The keepalived processes of this network namespace. */
 struct processes {
     const struct conf *conf;
@@ -96,6 +99,35 @@ bool keepalived_only_balances(const struct conf *conf)
     const struct processes all = find_processes(conf);
 
     return all.balances && all.manager == 0;
+}
+
+/* --- timers --- */
+
+static int64_t longer(int64_t a_ms, int64_t b_ms)
+{
+    return a_ms > b_ms ? a_ms : b_ms;
+}
+
+/* Stands in for a configuration that cannot be read, or that is meant for other addresses. Import
+ * has converted an advert_int of more than a second to `interval`. */
+static struct survey guess_survey(const struct conf *conf)
+{
+    const int64_t advert_ms = longer((int64_t)(conf->interval_ns / NS_PER_MS), SECOND_MS);
+
+    return (struct survey){.advert_ms = advert_ms, .master_down_ms = DEFAULT_ADVERTS * advert_ms};
+}
+
+struct keepalived_timers keepalived_read_timers(const struct conf *conf)
+{
+    const struct survey found = survey_keepalived("", find_processes(conf).manager, conf);
+    const struct survey survey = found.advert_ms != 0 ? found : guess_survey(conf);
+    const int64_t uptime_ms = clock_now_ms();
+
+    return (struct keepalived_timers){
+        .advert_ms = longer(survey.advert_ms, SECOND_MS),
+        .master_down_ms = longer(survey.master_down_ms, SECOND_MS),
+        .start_delay_ms = longer(survey.startup_delay_ms, survey.delay_after_boot_ms - uptime_ms),
+    };
 }
 
 /* --- stopping --- */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* keepalived: whether this host's keepalived can be stopped, and whether it can be started.
+/* keepalived: whether this host's keepalived can be stopped and started, and how long it waits.
  * `name` is the name of its unit. */
 #pragma once
 
@@ -7,7 +7,14 @@
 #include "status/advice.h"
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
+
+struct keepalived_timers {
+    int64_t advert_ms;
+    int64_t master_down_ms; /* a backup that hears no adverts becomes master within this time */
+    int64_t start_delay_ms; /* a keepalived that starts now does nothing for this long */
+};
 
 /* Returns true unless systemd reports that keepalived has neither a unit nor an init script. */
 bool keepalived_has_unit(const char *name);
@@ -23,6 +30,10 @@ bool keepalived_balances(const struct conf *conf);
 
 /* Returns true if a running keepalived has a virtual_server, and none manages a VIP. */
 bool keepalived_only_balances(const struct conf *conf);
+
+/* Returns the timers of the keepalived that manages the VIPs, or those in the default file if none
+ * runs. The advert interval and the master-down time are at least a second. */
+struct keepalived_timers keepalived_read_timers(const struct conf *conf);
 
 /* Returns false, after printing each cause and its fix, if stopping keepalived's unit would
  * certainly do harm, or would leave keepalived running. */

@@ -22,7 +22,7 @@
  *   unit_file   writes and deletes those two units
  *   migration   the state of a step, and what the steps share
  *   progress    the stage of the migration, from the daemon's status
- *   keepalived  whether this host's keepalived can be stopped and started
+ *   keepalived  whether this host's keepalived can be stopped and started, and its timers
  *   ties        dependencies between keepalived's unit and other units
  */
 #include "migrate/command.h"
@@ -63,7 +63,7 @@
     "command"
 
 static bool wait_until(struct migration *self, bool (*predicate)(const struct snapshot *facts),
-                       int limit_ms)
+                       int64_t limit_ms)
 {
     const int64_t end_ms = clock_now_ms() + limit_ms;
 
@@ -267,15 +267,16 @@ static bool prepare(struct migration *self)
 
 /* Returns how long a VIP may be vacant before this node gives up its drain. After a loss, only the
  * keepalived of a host that is not prepared yet can still take the VIP, and it must come first. */
-static int vacancy_ms(const struct migration *self, enum progress_loss loss)
+static int64_t vacancy_ms(const struct keepalived_timers *timers, enum progress_loss loss)
 {
     if (loss == LOSS_NONE)
         return TAKEOVER_MS;
-    return (loss == LOSS_OF_HOST ? VRRP_ADVERTS : 1) * migration_advert_ms(self);
+    return loss == LOSS_OF_HOST ? timers->master_down_ms : timers->advert_ms;
 }
 
 static bool watch(struct migration *self)
 {
+    const struct keepalived_timers timers = keepalived_read_timers(&self->conf);
     struct snapshot *before = NULL;
     enum progress_loss loss = LOSS_NONE;
 
@@ -294,7 +295,7 @@ static bool watch(struct migration *self)
             /* Check twice that keepalived has no VIP left: a node in state fault retries
              * periodically, and reports no conflict during a retry. */
             if (!progress_awaits_routed(self->facts) && !progress_keepalived_holds(self->facts) &&
-                !(wait_until(self, is_served, vacancy_ms(self, loss)) &&
+                !(wait_until(self, is_served, vacancy_ms(&timers, loss)) &&
                   progress_keepalived_holds(self->facts)))
                 break;
             snapshot_free(before);

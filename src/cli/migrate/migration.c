@@ -76,10 +76,3 @@ bool migration_stop_keepalived(const struct migration *self)
             send_request(self, CONTROL_UNDRAIN, self->conf.vips[i].name);
     return true;
 }
-
-int migration_advert_ms(const struct migration *self)
-{
-    const int interval_ms = (int)(self->conf.interval_ns / (UINT64_C(1000) * MS_PER_S));
-
-    return interval_ms > MS_PER_S ? interval_ms : MS_PER_S;
-}

@@ -8,9 +8,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#define DRAIN_FILE   "%s/drained" /* %s is state_dir */
-#define VRRP_ADVERTS 4            /* a lone keepalived becomes master within this many intervals */
-#define MS_PER_S     1000
+#define DRAIN_FILE "%s/drained" /* %s is state_dir */
 
 #define RUN(self, ...) migration_run(self, (const char *const[]){__VA_ARGS__, NULL})
 
@@ -44,7 +42,3 @@ bool migration_disable_keepalived(const struct migration *self);
 
 /* Stops keepalived, and undrains the VIPs that keepalived had on the uplink. */
 bool migration_stop_keepalived(const struct migration *self);
-
-/* Returns keepalived's advert_int, but at least a second. Import converts a longer advert_int to
- * `interval`. */
-int migration_advert_ms(const struct migration *self);

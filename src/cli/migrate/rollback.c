@@ -7,6 +7,7 @@
 #include "watcher.h"
 
 #include "ipc/control.h"
+#include "shared/duration.h"
 #include "shared/invocation.h"
 
 #include <limits.h>
@@ -25,15 +26,33 @@ static bool can_overlap(const struct conf *conf)
     return conf->notify_count == 0;
 }
 
-/* Starts keepalived, and checks after `wait_ms` that it still runs. */
-static bool start_keepalived(const struct migration *self, int wait_ms)
+/* Waits, and then returns whether keepalived still runs. */
+static bool keepalived_survives(const struct migration *self, int64_t wait_ms)
+{
+    (void)poll(NULL, 0, wait_ms < INT_MAX ? (int)wait_ms : INT_MAX);
+    return !keepalived_has_failed(self->keepalived, &self->conf);
+}
+
+/* Starts keepalived, and returns whether it keeps running. If vipgossipd still serves, also waits
+ * until keepalived is master. */
+static bool start_keepalived(const struct migration *self, bool overlaps)
 {
     const char *verb = keepalived_balances(&self->conf) ? "reload-or-restart" : "start";
 
-    if (!RUN(self, "systemctl", verb, self->keepalived))
+    if (!RUN(self, "systemctl", verb, self->keepalived) || !keepalived_survives(self, START_MS))
         return false;
-    (void)poll(NULL, 0, wait_ms);
-    return !keepalived_has_failed(self->keepalived, &self->conf);
+    const struct keepalived_timers timers = keepalived_read_timers(&self->conf);
+    const int64_t master_ms = timers.start_delay_ms + timers.master_down_ms;
+
+    if (timers.start_delay_ms > 0) {
+        (void)fprintf(self->out,
+                      "keepalived has a startup delay, and needs up to %s to become master. Until "
+                      "then, %s.\n",
+                      duration_from_ms(master_ms).text,
+                      overlaps ? "vipgossipd keeps serving" : "no host serves the VIPs");
+        (void)fflush(self->out);
+    }
+    return !overlaps || keepalived_survives(self, master_ms);
 }
 
 static bool stop_daemon(const struct migration *self)
@@ -60,8 +79,7 @@ static bool hand_back(const struct migration *self)
         return report_no_rollback(self);
     if (!overlaps && !stop_daemon(self))
         return false;
-    if (start_keepalived(self,
-                         overlaps ? VRRP_ADVERTS * migration_advert_ms(self) + MS_PER_S : START_MS))
+    if (start_keepalived(self, overlaps))
         return !overlaps || stop_daemon(self);
     cli_error(self->err, "keepalived has failed, or has none of the VIPs.\nSee 'journalctl -u %s'.",
               self->keepalived);

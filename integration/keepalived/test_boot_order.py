@@ -117,6 +117,41 @@ def test_odd_units_cause_no_cycle_and_only_wanted_ones_start(make_hosts, writer,
     assert "ordering cycle" not in host.shell("journalctl -b")
 
 
+@pytest.mark.parametrize("defaults, delay", (
+    ("vrrp_startup_delay 2.5\nvrrp_delay_after_boot 2", "2.5"),
+    ("vrrp_startup_delay 1\nvrrp_delay_after_boot 600", "600")), ids=("start", "boot"))
+def test_the_boot_order_sleeps_for_the_longer_startup_delay(make_hosts, defaults, delay):
+    """The unit of this keepalived waits for no other unit, and names its own configuration."""
+    hosts = make_hosts(1)
+    host = hosts.master
+    hosts.start()
+    host.put("/etc/other.conf", f"global_defs {{\n{defaults}\n}}\n{host.path(CONF).read_text()}")
+    host.put(f"{UNITS}/keepalived.service",
+             f"[Service]\nExecStart=/usr/sbin/keepalived -nf /etc/other.conf\n{ENABLED}")
+    host.shell("systemctl daemon-reload && systemctl restart keepalived")
+    hosts.wait_served("n1")
+    assert "waits at boot for a startup delay of" in host.shell(PREPARE)
+    assert f"ExecStart=/bin/sleep {delay}\n" in host.path(ORDER).read_text()
+
+
+def test_a_startup_delay_outlasts_the_start_timeout_and_holds_back_only_the_boot(make_hosts):
+    hosts = make_hosts()
+    host = hosts.master
+    hosts.start(command=START, defaults="vrrp_startup_delay 12")
+    assert "network-online.target, and then for a startup delay of 12" in hosts.migrate()
+    host.put("/etc/systemd/system.conf.d/short.conf", "[Manager]\nDefaultTimeoutStartSec=8s\n")
+    host.cut_power()
+    host.power_on(until="nginx")
+    hosts.wait_served("n2")
+    hosts.wait_served("n1")
+    times = ("systemctl show --value -p ExecMainStartTimestampMonotonic "
+             "vipgossip-boot-order vipgossipd")
+    slept_at, started_at = map(int, host.shell(times).split())
+    assert started_at - slept_at >= 12_000_000
+    host.shell("systemctl restart vipgossipd")
+    assert int(host.shell(times).split()[0]) == slept_at
+
+
 def list_units(host):
     return host.shell(f"find {UNITS} -name '*vipgossip*' -printf '%p %T@\\n' | sort")
 

@@ -5,12 +5,18 @@
  * then wait for vipgossipd. The oneshot unit is inactive after the boot, so it orders no stop. Only
  * multi-user.target starts it, so it delays no restart of vipgossipd either.
  *
+ * The unit also sleeps for keepalived's startup delay. That needs no TimeoutStartSec=, because
+ * systemd limits neither the start of a oneshot unit nor the time that vipgossipd's job is queued.
+ * An operator may stop the unit to end the wait, so SIGTERM counts as success.
+ *
  * docs/UPGRADE.md writes the same unit with the shell.
  */
 #include "boot_order.h"
 
+#include "keepalived.h"
 #include "unit_file.h"
 
+#include "shared/duration.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
 #include "text/buffer.h"
@@ -31,7 +37,8 @@
     "%s\n"                                                                                    \
     "[Service]\n"                                                                             \
     "Type=oneshot\n"                                                                          \
-    "ExecStart=/bin/true\n"
+    "SuccessExitStatus=SIGTERM\n"                                                             \
+    "%s\n"
 
 static const struct unit_file file = {UNIT_BOOT_ORDER, BOOT_TARGET};
 
@@ -49,6 +56,7 @@ struct order {
     json_t *seen;
     FILE *settings;   /* the After= and Wants= lines */
     char names[1024]; /* the units in those lines, for the message */
+    int64_t delay_ms;
 };
 
 static bool is_in(const json_t *set, const char *name)
@@ -131,7 +139,8 @@ static char *list_settings(struct order *order)
         add_reachable(order->later, UNIT_DAEMON, precedes);
         add_reachable(order->later, BOOT_TARGET, precedes);
         add_reachable(order->starters, unit_get(&order->keepalived, "Id"), is_started_by);
-        add_predecessors(order, &order->keepalived);
+        if (unit_has(&order->keepalived, "LoadState", "loaded"))
+            add_predecessors(order, &order->keepalived);
         (void)fclose(order->settings);
     }
     json_decref(order->later);
@@ -140,34 +149,59 @@ static char *list_settings(struct order *order)
     return ret;
 }
 
-static bool write_unit(struct order *order, FILE *out, FILE *err)
+/* Returns the text of the unit, which the caller frees, or NULL if memory is short. */
+static char *format_unit(struct order *order)
 {
     char *settings = list_settings(order);
-    char *text = NULL;
-    const bool is_listed = settings != NULL && asprintf(&text, UNIT_TEXT, settings) >= 0;
+    char command[128] = "ExecStart=/bin/true";
+    char *ret = NULL;
 
+    if (order->delay_ms > 0)
+        (void)snprintf(command, sizeof(command),
+                       "# keepalived's startup delay, in seconds\nExecStart=/bin/sleep %.10g",
+                       (double)order->delay_ms / 1000);
+    if (settings != NULL && asprintf(&ret, UNIT_TEXT, settings, command) < 0)
+        ret = NULL;
     free(settings);
-    if (!is_listed)
+    return ret;
+}
+
+static void report_unit(const struct order *order, FILE *out)
+{
+    (void)fprintf(out,
+                  "Wrote " UNIT_FILE_DIRECTORY "/" UNIT_BOOT_ORDER
+                  ": like keepalived, vipgossipd waits at boot for %s",
+                  order->names);
+    if (order->delay_ms > 0)
+        (void)fprintf(out, "%sa startup delay of %s",
+                      buffer_separator(order->names, ", and then for "),
+                      duration_from_ms(order->delay_ms).text);
+    (void)fputs(".\n", out);
+}
+
+static bool write_unit(struct order *order, FILE *out, FILE *err)
+{
+    char *text = format_unit(order);
+
+    if (text == NULL)
         return CLI_FAIL(false, err, "out of memory");
-    const bool is_needed = order->names[0] != '\0';
+    const bool is_needed = order->names[0] != '\0' || order->delay_ms > 0;
     const bool ret = !is_needed || unit_file_add(&file, text, err);
 
     free(text);
     if (is_needed && ret)
-        (void)fprintf(out,
-                      "Wrote " UNIT_FILE_DIRECTORY "/" UNIT_BOOT_ORDER
-                      ": like keepalived, vipgossipd waits at boot for %s.\n",
-                      order->names);
+        report_unit(order, out);
     return ret;
 }
 
-bool boot_order_keep(const char *keepalived, FILE *out, FILE *err)
+bool boot_order_keep(const struct migration *self)
 {
     if (unit_file_exists(&file))
         return true;
-    struct order order = {.keepalived = unit_show(keepalived), .daemon = unit_show(UNIT_DAEMON)};
-    const bool ret =
-        !unit_has(&order.keepalived, "LoadState", "loaded") || write_unit(&order, out, err);
+    struct order order = {.keepalived = unit_show(self->keepalived),
+                          .daemon = unit_show(UNIT_DAEMON),
+                          .delay_ms = keepalived_read_timers(&self->conf).boot_delay_ms};
+    const bool ret = write_unit(&order, self->out, self->err);
 
     unit_free(order.keepalived);
     unit_free(order.daemon);

@@ -2,13 +2,15 @@
 /* boot_order: makes vipgossipd start no sooner in a boot than keepalived did. */
 #pragma once
 
+#include "migration.h"
+
 #include <stdbool.h>
 #include <stdio.h>
 
 /* Writes the unit that orders the boot, and reports that in one line. Changes nothing if that unit
- * exists, or if the unit `keepalived` waits for nothing that vipgossipd does not. Returns false
- * after a message. */
-bool boot_order_keep(const char *keepalived, FILE *out, FILE *err);
+ * exists, or if keepalived waits for nothing that vipgossipd does not. Returns false after a
+ * message. */
+bool boot_order_keep(const struct migration *self);
 
 /* Deletes that unit, if it exists. Returns false after a message. */
 bool boot_order_remove(FILE *err);

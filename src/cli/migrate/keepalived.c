@@ -127,6 +127,7 @@ struct keepalived_timers keepalived_read_timers(const struct conf *conf)
         .advert_ms = longer(survey.advert_ms, SECOND_MS),
         .master_down_ms = longer(survey.master_down_ms, SECOND_MS),
         .start_delay_ms = longer(survey.startup_delay_ms, survey.delay_after_boot_ms - uptime_ms),
+        .boot_delay_ms = longer(survey.startup_delay_ms, survey.delay_after_boot_ms),
     };
 }
 

@@ -14,6 +14,7 @@ struct keepalived_timers {
     int64_t advert_ms;
     int64_t master_down_ms; /* a backup that hears no adverts becomes master within this time */
     int64_t start_delay_ms; /* a keepalived that starts now does nothing for this long */
+    int64_t boot_delay_ms;  /* the longest that this delay can be, which is at boot */
 };
 
 /* Returns true unless systemd reports that keepalived has neither a unit nor an init script. */

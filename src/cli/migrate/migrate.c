@@ -246,7 +246,7 @@ static bool prepare(struct migration *self)
     self->reports_migration = true;
     if (!install_key(self) || !drain_routed_vips(self) ||
         !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") ||
-        !boot_order_keep(self->keepalived, self->out, self->err))
+        !boot_order_keep(self))
         return false;
     if (!wait_until(self, progress_is_ready, READY_MS))
         return CLI_FAIL(false, self->err,
@@ -339,7 +339,7 @@ static bool finish(struct migration *self)
         return CLI_FAIL(false, self->err,
                         "vipgossipd is not ready.\nRun 'vipgossip migrate prepare' first.");
     if (!progress_allows_finish(self->facts, self->err) || !find_local_addresses(self) ||
-        !boot_order_keep(self->keepalived, self->out, self->err))
+        !boot_order_keep(self))
         return false;
     /* A host on which keepalived has a routed VIP on the uplink skips this wait. Such hosts cannot
      * see each other's VIPs, and would wait for each other. */

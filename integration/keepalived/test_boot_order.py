@@ -152,6 +152,28 @@ def test_a_startup_delay_outlasts_the_start_timeout_and_holds_back_only_the_boot
     assert int(host.shell(times).split()[0]) == slept_at
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
+@pytest.mark.parametrize("wait", ("gate.service", "startup delay"))
+def test_doctor_names_the_way_out_of_a_stalled_boot_once_the_peer_is_dead(make_hosts, wait):
+    hosts = make_hosts()
+    host = hosts.master
+    migrate(hosts, "migrate", {f"{UNITS}/gate.service": GATE + ENABLED,
+                               **drop_in("keepalived.service", "After=gate.service")},
+            "gate" if wait == "gate.service" else "")
+    if wait == "startup delay":
+        host.shell(f"sed -i 's,/bin/true,/bin/sleep 600,' {ORDER}")
+    boot_until_the_gate(host)
+    hosts.wait_served("n2")
+    hosts.cluster.wait_until(lambda: host.runs("dbus"), "n1 is up")
+    line = host.doctor("daemon")
+    assert wait in line["detail"] and "systemctl stop" not in line["remedy"], line
+    hosts.backup.cut_power()
+    host.shell(re.search(r"end the wait with '(.*?)'", host.doctor("daemon")["remedy"])[1])
+    hosts.wait_served("n1")
+    assert host.run("is-failed", "vipgossip-boot-order").strip() == "inactive"
+    assert host.run("is-enabled", "vipgossip-boot-order").strip() == "enabled"
+
+
 def list_units(host):
     return host.shell(f"find {UNITS} -name '*vipgossip*' -printf '%p %T@\\n' | sort")
 

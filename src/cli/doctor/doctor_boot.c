@@ -9,6 +9,7 @@
 #include <string.h>
 
 #define CHAIN_MAX 16 /* a longer chain of waiting units is not followed */
+#define WAITS_FOR "vipgossipd has not started yet: it waits for "
 
 struct wait {
     struct unit_word first; /* "" if the unit waits for no other */
@@ -57,24 +58,48 @@ static struct unit_word find_cause(const struct doctor *doctor, struct unit_word
     return name;
 }
 
+static bool is_answered_elsewhere(const struct doctor *doctor, const struct conf_vip *vip)
+{
+    for (unsigned i = 0; i < doctor->scan.answer_count; i++)
+        if (doctor_find_vip(doctor, &doctor->conf.addresses[doctor->scan.answers[i].address]) ==
+            vip)
+            return true;
+    return false;
+}
+
+/* The boot order keeps a preferred node from taking a VIP before its service has started. Ending
+ * the wait can therefore cause an outage, and gains nothing while other hosts have the VIPs. */
+static const char *advise_way_out(const struct doctor *doctor)
+{
+    for (unsigned i = 0; i < doctor->conf.vip_count; i++)
+        if (!is_answered_elsewhere(doctor, &doctor->conf.vips[i]))
+            return ". If no other host serves the VIP, and your service is ready on this host, end "
+                   "the wait with 'systemctl stop " UNIT_BOOT_ORDER "'";
+    return "";
+}
+
 bool doctor_say_boot_wait(const struct doctor *doctor, struct doctor_line *line)
 {
     if (!doctor_has_systemd(doctor))
         return false;
-    struct wait wait = find_wait(doctor, UNIT_DAEMON);
-    const bool is_migrated = strcmp(wait.first.text, UNIT_BOOT_ORDER) == 0;
+    const struct wait wait = find_wait(doctor, UNIT_DAEMON);
 
-    if (is_migrated)
-        wait = find_wait(doctor, UNIT_BOOT_ORDER);
     if (wait.first.text[0] == '\0')
         return false;
-    const struct unit_word cause = find_cause(doctor, wait.first);
+    if (strcmp(wait.first.text, UNIT_BOOT_ORDER) == 0) {
+        const struct wait order = find_wait(doctor, UNIT_BOOT_ORDER);
 
-    doctor_say(line, DOCTOR_WARN, "vipgossipd has not started yet: it waits for %s%s", wait.all,
-               is_migrated ? ", as keepalived did (see " UNIT_BOOT_ORDER ")" : "");
+        /* A boot order that waits for no unit is running its sleep. */
+        doctor_say(line, DOCTOR_WARN, WAITS_FOR "%s, as keepalived did (see " UNIT_BOOT_ORDER ")",
+                   order.all[0] != '\0' ? order.all : "the end of a startup delay");
+    } else {
+        doctor_say(line, DOCTOR_WARN, WAITS_FOR "%s", wait.all);
+    }
+    /* Stopping the boot order does not help while vipgossipd waits for another unit too. */
     doctor_remedy(line,
                   "To see what delays the boot, run 'systemctl status %s'; vipgossipd starts by "
-                  "itself when the wait is over",
-                  advice_quote_unit(cause.text).text);
+                  "itself when the wait is over%s",
+                  advice_quote_unit(find_cause(doctor, wait.first).text).text,
+                  strcmp(wait.all, UNIT_BOOT_ORDER) == 0 ? advise_way_out(doctor) : "");
     return true;
 }

@@ -278,6 +278,23 @@ def test_the_snap_is_migrated_and_rolled_back(make_hosts):
     hosts.wait_served("n2")
 
 
+@pytest.mark.two_holders("keepalived starts beside vipgossipd")
+def test_the_snap_is_rolled_back_although_its_file_in_etc_is_empty(make_hosts):
+    hosts = make_hosts()
+    install_snap(hosts)
+    hosts.each("rm /lib/systemd/system/keepalived.service /usr/sbin/keepalived")
+    # Debian's program stands in for the snap's, and finds the file only with -f.
+    hosts.put(f"{UNITS}/{SNAP}.service.d/file.conf",
+              f"[Service]\nExecStart=\nExecStart=/snap/keepalived-519 -f /usr{CONF}\n")
+    hosts.start(command=f"install -D -m644 {CONF} /usr{CONF} && : >{CONF} && "
+                        f"systemctl enable --now {SNAP}", defaults="vrrp_startup_delay 1")
+    assert f"/usr{CONF} contains the VIP" in hosts.master.doctor("rivals")["detail"]
+    assert "a startup delay of 1" in hosts.migrate()
+    hosts.roll_back()
+    hosts.wait_served("n1")
+    assert hosts.master.runs(SNAP) and not hosts.master.runs("vipgossipd")
+
+
 def test_the_steps_that_restore_load_balancing_name_the_unit_of_the_snap(make_hosts):
     hosts = make_hosts()
     install_snap(hosts)

@@ -4,6 +4,8 @@
 
 #include "import/survey.h"
 
+#include <libgen.h>
+
 bool doctor_keepalived_only_balances(const struct doctor *doctor)
 {
     const long pid = doctor_find_process(doctor, "keepalived");
@@ -15,14 +17,21 @@ bool doctor_keepalived_only_balances(const struct doctor *doctor)
 const struct conf_address *doctor_find_keepalived_file(const struct doctor *doctor,
                                                        char ret_path[static DOCTOR_PATH_MAX])
 {
+    char file[PATH_MAX];
+
     /* The search below would also find the VIP in a virtual_server section. That is no conflict,
      * because keepalived adds only the addresses of a vrrp_instance to the host. */
     if (doctor_keepalived_only_balances(doctor))
         return NULL;
+    survey_find_file(doctor->root, 0, file);
+    const char *directory = dirname(file);
+
     for (unsigned i = 0; doctor->has_conf && i < doctor->conf.address_count; i++) {
         const struct conf_address *address = &doctor->conf.addresses[i];
 
-        if (doctor_mentions(doctor, "/etc/keepalived", CONF_ADDRESS_STRING(address), ret_path))
+        /* Whatever the default is, -f or an include may name a file in the usual directory. */
+        if (doctor_mentions(doctor, directory, CONF_ADDRESS_STRING(address), ret_path) ||
+            doctor_mentions(doctor, "/etc/keepalived", CONF_ADDRESS_STRING(address), ret_path))
             return address;
     }
     return NULL;

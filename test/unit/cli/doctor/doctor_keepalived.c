@@ -86,6 +86,18 @@ static void test_a_snap_that_starts_at_boot_is_not_called_disabled(void **state)
            "'systemctl disable --now snap.keepalived.daemon'");
 }
 
+static void test_the_configuration_of_the_snap_is_found_beside_its_empty_file(void **state)
+{
+    const struct patient *patient = *state;
+
+    lay(patient, "/etc/keepalived/keepalived.conf", "");
+    lay(patient, "/usr/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.100\n}\n");
+    lay_unit(patient, UNIT_KEEPALIVED_SNAP, RUNNING);
+    lay(patient, "/proc/812/comm", "keepalived-519\n");
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL,
+           "/usr/etc/keepalived/keepalived.conf contains the VIP", "migrate prepare");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -94,6 +106,7 @@ int main(void)
         CHECKED(test_other_programs_are_found_by_their_exact_name),
         CHECKED(test_the_unit_that_is_in_use_is_chosen),
         CHECKED(test_a_snap_that_starts_at_boot_is_not_called_disabled),
+        CHECKED(test_the_configuration_of_the_snap_is_found_beside_its_empty_file),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -195,18 +195,35 @@ def test_a_second_run_changes_nothing_and_a_rollback_leaves_nothing(make_hosts):
     assert [list_units(host) for host in hosts.all] == before
 
 
-def test_the_remedy_of_a_refused_rollback_restores_the_boot_order(make_hosts):
+@pytest.mark.parametrize("damage", (
+    "true", "systemctl mask keepalived",
+    "rm -r /lib/systemd/system/keepalived.service /etc/keepalived && systemctl daemon-reload"),
+    ids=("intact", "masked", "purged"))
+def test_the_remedy_of_a_refused_rollback_restores_the_boot_order(make_hosts, damage):
     hosts = make_hosts()
     hosts.start(command=START)
     hosts.migrate()
-    hosts.backup.shell("vipgossip migrate back")
+    order = hosts.backup.path(ORDER).read_text()
+    hosts.backup.shell(f"{damage} && vipgossip migrate back")
     said = hosts.master.shell("systemctl mask keepalived; vipgossip migrate back", (1,))
     start, restore = re.findall(r"run '(.*?)'", said)
     hosts.backup.shell(f"{start} && {restore}")
     assert hosts.each("systemctl is-enabled vipgossip-boot-order") == ["enabled\n"] * 2
+    assert hosts.backup.path(ORDER).read_text() == order
     assert hosts.server() == "n1"
     hosts.master.cut_power()
     hosts.wait_served("n2")
+
+
+def test_the_boot_order_stays_until_keepalived_can_start_and_a_missing_one_is_reported(make_hosts):
+    hosts = make_hosts()
+    host = hosts.backup
+    hosts.start(command=START)
+    hosts.migrate()
+    assert "boot order stays" in host.shell("systemctl mask keepalived && vipgossip migrate back")
+    host.shell("systemctl unmask keepalived && vipgossip migrate back")
+    assert not host.path(ORDER).exists()
+    assert "cannot wait at boot" in host.shell(f"systemctl mask keepalived && {PREPARE}")
 
 
 # What an instance has in keepalived.conf, the line that the host's configuration has so far, and

@@ -194,15 +194,24 @@ static bool write_unit(struct order *order, FILE *out, FILE *err)
     return ret;
 }
 
+bool boot_order_exists(void)
+{
+    return unit_file_exists(&file);
+}
+
 bool boot_order_keep(const struct migration *self)
 {
-    if (unit_file_exists(&file))
+    if (boot_order_exists())
         return true;
     struct order order = {.keepalived = unit_show(self->keepalived),
                           .daemon = unit_show(UNIT_DAEMON),
                           .delay_ms = keepalived_read_timers(&self->conf).boot_delay_ms};
     const bool ret = write_unit(&order, self->out, self->err);
 
+    if (!unit_has(&order.keepalived, "LoadState", "loaded"))
+        (void)fputs("keepalived's unit is missing or masked, so vipgossipd cannot wait at boot for "
+                    "the same units.\nTo write that order yourself, see docs/UPGRADE.md.\n",
+                    self->out);
     unit_free(order.keepalived);
     unit_free(order.daemon);
     return ret;

@@ -12,5 +12,7 @@
  * message. */
 bool boot_order_keep(const struct migration *self);
 
+bool boot_order_exists(void);
+
 /* Deletes that unit, if it exists. Returns false after a message. */
 bool boot_order_remove(FILE *err);

@@ -89,6 +89,18 @@ static bool hand_back(const struct migration *self)
            report_no_rollback(self);
 }
 
+/* `migrate prepare` derives the boot order from keepalived's unit and configuration. While those
+ * are unusable, a deleted boot order could not be restored. */
+static bool remove_boot_order(const struct migration *self, bool keepalived_is_usable)
+{
+    if (keepalived_is_usable || !boot_order_exists())
+        return boot_order_remove(self->err);
+    (void)fputs("The boot order stays, in case you abandon the rollback. To delete it, repeat this "
+                "command once keepalived can start on this host.\n",
+                self->out);
+    return true;
+}
+
 bool rollback_run(struct migration *self)
 {
     const bool is_last = migration_refresh_status(self) && !progress_has_peer(self->facts) &&
@@ -98,10 +110,11 @@ bool rollback_run(struct migration *self)
     const bool stays_drained = is_watched && progress_awaits_routed(self->facts);
     const struct advice_text start = keepalived_start_command(self->keepalived, &self->conf);
     char path[PATH_MAX];
+    const bool can_start = keepalived_can_start(self->keepalived, &self->conf, self->err);
 
     /* Only the last host refuses. The others print the message and go on, because a node that was
      * added later may never have had keepalived. */
-    if (!keepalived_can_start(self->keepalived, &self->conf, self->err) && is_last)
+    if (!can_start && is_last)
         return report_no_rollback(self);
     if (is_watched)
         watcher_stop(self);
@@ -116,5 +129,5 @@ bool rollback_run(struct migration *self)
         self->out,
         "vipgossipd has stopped%s.\nWhen it has stopped on every host, run '%s' on each.\n",
         is_last ? ", and keepalived takes over on this host" : "", start.text);
-    return boot_order_remove(self->err);
+    return remove_boot_order(self, can_start);
 }

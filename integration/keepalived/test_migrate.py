@@ -239,6 +239,32 @@ def test_two_masters_stop_together(make_hosts, order):
     finish(cluster, hosts[::order], {VIP: "n1", SECOND: "n2"})
 
 
+# Each ends the daemon, and starts it again. A shutdown is brief, so the watcher may miss one.
+INTERRUPTIONS = ["systemctl restart vipgossipd"] * 4 + [
+    "systemctl stop vipgossipd && sleep 4 && systemctl start vipgossipd",
+    "kill $(systemctl show --value -p MainPID vipgossipd) && sleep 1 && systemctl start vipgossipd"]
+
+
+@pytest.mark.long
+def test_a_daemon_that_restarts_between_the_steps_stops_no_keepalived(make_hosts):
+    cluster, hosts = make_hosts(instance(VIP, 150) + instance(SECOND, 100),
+                                instance(VIP, 100) + instance(SECOND, 150))
+    cluster.wait_holder("n2", SECOND)
+    prepare(hosts)
+
+    def sees_both_masters(host):
+        facts = host.facts()
+        masters = [vip["taken_on"] for vip in facts["vips"]]
+        return not facts["starting"] and masters == [["n1"], ["n2"]]
+
+    for command in INTERRUPTIONS:
+        hosts[0].shell(command)
+        cluster.wait_until(lambda: all(map(sees_both_masters, hosts)), "both keepalived serve")
+        cluster.quiet(1, lambda: all(host.runs("keepalived") for host in hosts))
+    assert all(host.runs("vipgossip-migrate") for host in hosts)
+    finish(cluster, hosts, {VIP: "n1", SECOND: "n2"})
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("more", ("nopreempt", "nopreempt\nuse_vmac"))
 def test_a_vip_stays_with_a_master_of_lower_priority(make_hosts, more):

@@ -274,6 +274,57 @@ static int64_t vacancy_ms(const struct keepalived_timers *timers, enum progress_
     return loss == LOSS_OF_HOST ? timers->master_down_ms : timers->advert_ms;
 }
 
+/* Returns true if no keepalived has a VIP, not even after `wait_ms`. That takes a second look: a
+ * node in state fault retries periodically, and reports no conflict during a retry. */
+static bool keepalived_has_gone(struct migration *self, int64_t wait_ms)
+{
+    if (progress_awaits_routed(self->facts) || progress_keepalived_holds(self->facts))
+        return false;
+    (void)wait_until(self, is_served, wait_ms);
+    return self->facts->is_known && !progress_keepalived_holds(self->facts);
+}
+
+static bool has_address(const struct host *host, const struct conf *conf,
+                        const struct conf_vip *vip)
+{
+    for (unsigned i = 0; i < vip->address_count; i++)
+        if (host_link_of(host, &conf->addresses[vip->address_first + i]) != 0)
+            return true;
+    return false;
+}
+
+/* The status lists keepalived's addresses only for live nodes, and a daemon that is shutting down
+ * no longer counts itself as live. That looks as if keepalived had released its VIPs on this host.
+ * Only the kernel can tell the difference. */
+static bool daemon_is_leaving(const struct migration *self, const struct snapshot *before)
+{
+    bool ret = false;
+
+    for (unsigned i = 0; !ret && i < self->conf.vip_count; i++) {
+        const struct conf_vip *vip = &self->conf.vips[i];
+        struct host host;
+
+        if (progress_has_vanished_here(before, self->facts, vip->name) && host_read(&host) == 0) {
+            ret = has_address(&host, &self->conf, vip);
+            host_deinit(&host);
+        }
+    }
+    return ret;
+}
+
+/* Updates the status, and returns whether the watcher can rely on it. A restarted daemon has yet to
+ * learn what its predecessor knew, so the earlier status in `*before` is then dropped. */
+static bool observe(struct migration *self, struct snapshot **before)
+{
+    if (!migration_refresh_status(self))
+        return false;
+    if (*before != NULL && self->facts->uptime_ms < (*before)->uptime_ms) {
+        snapshot_free(*before);
+        *before = NULL;
+    }
+    return progress_is_ready(self->facts) && (*before == NULL || !daemon_is_leaving(self, *before));
+}
+
 static bool watch(struct migration *self)
 {
     const struct keepalived_timers timers = keepalived_read_timers(&self->conf);
@@ -283,7 +334,7 @@ static bool watch(struct migration *self)
     self->reports_migration = true;
     (void)find_local_addresses(self);
     for (;;) {
-        if (migration_refresh_status(self) && progress_is_ready(self->facts)) {
+        if (observe(self, &before)) {
             if (before != NULL && loss == LOSS_NONE)
                 loss = progress_find_loss(before, self->facts);
             if (before != NULL && progress_has_released(before, self->facts)) {
@@ -292,11 +343,7 @@ static bool watch(struct migration *self)
                     (void)find_local_addresses(self);
                 (void)migration_stop_keepalived(self);
             }
-            /* Check twice that keepalived has no VIP left: a node in state fault retries
-             * periodically, and reports no conflict during a retry. */
-            if (!progress_awaits_routed(self->facts) && !progress_keepalived_holds(self->facts) &&
-                !(wait_until(self, is_served, vacancy_ms(&timers, loss)) &&
-                  progress_keepalived_holds(self->facts)))
+            if (keepalived_has_gone(self, vacancy_ms(&timers, loss)))
                 break;
             snapshot_free(before);
             before = snapshot_parse(self->facts->json);

@@ -100,6 +100,15 @@ bool progress_has_released(const struct snapshot *before, const struct snapshot 
     return false;
 }
 
+bool progress_has_vanished_here(const struct snapshot *before, const struct snapshot *now,
+                                const char *name)
+{
+    const struct snapshot_vip *vip = snapshot_vip(now, name);
+
+    return progress_keepalived_holds_here(before, snapshot_vip(before, name)) &&
+           !progress_keepalived_holds_here(now, vip) && vip->holder == NULL;
+}
+
 enum progress_loss progress_find_loss(const struct snapshot *before, const struct snapshot *now)
 {
     enum progress_loss ret = LOSS_NONE;

@@ -31,6 +31,11 @@ bool progress_has_peer(const struct snapshot *facts);
 /* Returns true if keepalived on a live node released a VIP between the two snapshots. */
 bool progress_has_released(const struct snapshot *before, const struct snapshot *now);
 
+/* Returns true if keepalived had the named VIP on this host, and the later snapshot shows neither
+ * that keepalived nor a holder. */
+bool progress_has_vanished_here(const struct snapshot *before, const struct snapshot *now,
+                                const char *name);
+
 /* Why a master's node will not take a VIP that its keepalived no longer has. */
 enum progress_loss {
     LOSS_NONE,

@@ -6,19 +6,17 @@ import re
 import pytest
 
 from lab import pages, server_host, switch_hosts
-from lab.switch_hosts import CONF, INSTANCE, NOTIFY, PREPARE, SLEEPER, drop_in
+from lab.switch_hosts import CONF, NOTIFY, PREPARE, SLEEPER, drop_in
 
 pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
 
 UNITS = server_host.UNITS
 ORDER = f"{UNITS}/vipgossip-boot-order.service"
-OURS = "/etc/vipgossip/vipgossip.conf"
 START = "systemctl enable --now keepalived nginx"
 ENABLED = "[Install]\nWantedBy=multi-user.target\n"
 # A unit that keeps starting for as long as the file /etc/closed exists.
 GATE = ("[Service]\nType=oneshot\nRemainAfterExit=yes\n"
         "ExecStart=/bin/sh -c 'while [ -e /etc/closed ]; do sleep 0.1; done'\n")
-WRITERS = ("migrate", "block")
 
 
 @pytest.fixture
@@ -29,7 +27,7 @@ def make_hosts(make_cluster):
 
 
 def paste_block(host):
-    return host.shell(pages.block("docs/UPGRADE.md", "sh -e <<"))
+    return host.shell(pages.block("docs/UPGRADE.md", "unit="))
 
 
 def forget_order(host):
@@ -67,7 +65,7 @@ def open_gate(hosts):
     hosts.wait_served("n1")
 
 
-@pytest.mark.parametrize("writer", WRITERS)
+@pytest.mark.parametrize("writer", ("migrate", "block"))
 def test_the_boot_waits_for_the_network_and_a_restart_does_not(make_hosts, writer):
     hosts = make_hosts()
     host = hosts.master
@@ -96,13 +94,12 @@ ODD_UNITS = {
 ODD_NAMES = "absent.service masked.service " + " ".join(path.split("/")[-1] for path in ODD_UNITS)
 
 
-@pytest.mark.parametrize("writer", WRITERS)
 @pytest.mark.parametrize("after", ("gate.service", "multi-user.target"))
-def test_odd_units_cause_no_cycle_and_only_wanted_ones_start(make_hosts, writer, after):
+def test_odd_units_cause_no_cycle_and_only_wanted_ones_start(make_hosts, after):
     hosts = make_hosts()
     host = hosts.master
     host.shell("systemctl mask masked")
-    migrate(hosts, writer, {
+    migrate(hosts, "migrate", {
         **ODD_UNITS, f"{UNITS}/gate.service": GATE + ENABLED, f"{UNITS}/wanted.service": SLEEPER,
         **drop_in("keepalived.service",
                   f"After={after} wanted.service {ODD_NAMES}\n"
@@ -226,49 +223,22 @@ def test_the_boot_order_stays_until_keepalived_can_start_and_a_missing_one_is_re
     assert "cannot wait at boot" in host.shell(f"systemctl mask keepalived && {PREPARE}")
 
 
-# What an instance has in keepalived.conf, the line that the host's configuration has so far, and
-# the delay that it must have afterwards.
-DELAYS = [
-    ("", "", "4s"),
-    ("advert_int 2", "", "8s"),
-    ("preempt_delay 10", "preempt_delay = 10s", "14s"),
-    ("", 'preempt_delay="2m" # for the copy', "2m"),
-    ("", "preempt_delay = 500ms", "4s"),
-    ("", "preempt_delay = never", "never"),
-    ("nopreempt", "preempt_delay = never", "never"),
-]
+def read_settings(host):
+    lines = host.path(ORDER).read_text().splitlines()
+    return {line for line in lines if "=" in line and not line.startswith("Documentation")}
 
 
-def read_delays(host):
-    return re.findall(r'(?m)^ *preempt_delay *= *"?(\w+)', host.path(OURS).read_text())
-
-
-def test_the_block_raises_each_delay_to_the_wait_of_keepalived(make_hosts):
+def test_the_block_writes_the_unit_of_a_stock_host_and_keeps_an_existing_one(make_hosts):
     hosts = make_hosts(1)
     host = hosts.master
-    host.put(CONF, "".join(
-        INSTANCE.format(priority=100, vip=f"10.77.0.{100 + number}", more=more)
-        .replace("web", f"v{number}").replace("id 51", f"id {51 + number}")
-        for number, (more, _, _) in enumerate(DELAYS)))
-    host.shell(f"vipgossip import >{OURS}; cp /root/cluster.key /etc/vipgossip", (0, 1))
-    lines = (line for _, line, _ in DELAYS)
-    earlier = re.sub(r"(?m)^ *preempt_delay.*", lambda _: next(lines), host.path(OURS).read_text())
-    host.put(OURS, earlier)
-    host.shell("systemctl enable --now vipgossipd && vipgossip drain", (0, 1))
-    pid = host.show("MainPID")
-    paste_block(host)
-    assert read_delays(host) == [delay for _, _, delay in DELAYS]
-    assert host.show("MainPID") == pid and "drained" in host.shell("vipgossip status", (0, 1, 2))
-    assert host.doctor("agreement")["result"] == "ok"
-    written = list_units(host), host.path(OURS).stat().st_mtime_ns
-    paste_block(host)
-    assert (list_units(host), host.path(OURS).stat().st_mtime_ns) == written
-
+    hosts.start(command=START)
+    host.shell(PREPARE)
+    by_migrate, pid = read_settings(host), host.show("MainPID")
     forget_order(host)
-    host.put(OURS, earlier)
-    host.shell("rm -r /lib/systemd/system/keepalived.service /etc/keepalived; "
-               "systemctl daemon-reload")
     paste_block(host)
-    assert read_delays(host) == ["4s", "4s", "10s", "2m", "4s", "never", "never"]
-    assert re.findall("(After|Wants)=(.*)", host.path(ORDER).read_text()) == [
-        ("After", "network-online.target"), ("Wants", "network-online.target")]
+    assert read_settings(host) == by_migrate
+    host.shell(f"sed -i 's,/bin/true,/bin/sleep 600,' {ORDER}")
+    edited = list_units(host)
+    paste_block(host)
+    assert list_units(host) == edited and host.show("MainPID") == pid
+    assert host.run("is-active", "vipgossip-boot-order").strip() == "inactive"

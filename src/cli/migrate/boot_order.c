@@ -9,7 +9,7 @@
  * systemd limits neither the start of a oneshot unit nor the time that vipgossipd's job is queued.
  * An operator may stop the unit to end the wait, so SIGTERM counts as success.
  *
- * docs/UPGRADE.md writes the same unit with the shell.
+ * docs/UPGRADE.md has the same unit for a stock host, to paste.
  */
 #include "boot_order.h"
 
@@ -210,7 +210,8 @@ bool boot_order_keep(const struct migration *self)
 
     if (!unit_has(&order.keepalived, "LoadState", "loaded"))
         (void)fputs("keepalived's unit is missing or masked, so vipgossipd cannot wait at boot for "
-                    "the same units.\nTo write that order yourself, see docs/UPGRADE.md.\n",
+                    "the same units.\nTo write that order yourself, see '1.6.4 to 1.6.5' in "
+                    "docs/UPGRADE.md.\n",
                     self->out);
     unit_free(order.keepalived);
     unit_free(order.daemon);

@@ -39,6 +39,7 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret)
     struct nlattr *attributes[KERNEL_IFA_PROTO + 1] = {NULL};
     struct kernel_address found = {0};
     struct ifa_cacheinfo info = {.ifa_valid = UINT32_MAX};
+    struct conf_address peer = {0};
     struct ifaddrmsg header;
 
     if (nlmsg_parse(message, sizeof(header), attributes, KERNEL_IFA_PROTO, NULL) < 0)
@@ -48,6 +49,9 @@ bool kernel_address_parse(struct nlmsghdr *message, struct kernel_address *ret)
     if (!kernel_read_address(attributes[attributes[IFA_LOCAL] != NULL ? IFA_LOCAL : IFA_ADDRESS],
                              header.ifa_family, &found.address))
         return false;
+    if (kernel_read_address(attributes[IFA_ADDRESS], header.ifa_family, &peer) &&
+        !conf_address_equal(&peer, &found.address))
+        found.peer = peer;
     found.address.prefix = header.ifa_prefixlen;
     found.ifindex = header.ifa_index;
     found.scope = header.ifa_scope;
@@ -250,6 +254,15 @@ bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_ha
         return address->mark == KERNEL_MARK && !address->is_parked;
     return address->valid_s != UINT32_MAX && kernel_address_looks_ours(address) &&
            !kernel_address_is_parked(address);
+}
+
+bool kernel_address_is_secondary_of(const struct kernel_address *address,
+                                    const struct kernel_address *primary)
+{
+    return primary->address.family == AF_INET && (primary->flags & IFA_F_SECONDARY) == 0 &&
+           (address->flags & IFA_F_SECONDARY) != 0 && address->ifindex == primary->ifindex &&
+           address->address.prefix == primary->address.prefix &&
+           conf_same_network(&address->address, &primary->address, primary->address.prefix);
 }
 
 bool kernel_address_is_parked(const struct kernel_address *address)

@@ -72,7 +72,7 @@ struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
                         flags[item->verb], &header, sizeof(header));
 
     put_address(request, IFA_LOCAL, item->address);
-    put_address(request, IFA_ADDRESS, item->address);
+    put_address(request, IFA_ADDRESS, item->peer != NULL ? item->peer : item->address);
     if (item->verb == RTNETLINK_REMOVE)
         return request;
     netlink_put_u32(request, IFA_FLAGS,

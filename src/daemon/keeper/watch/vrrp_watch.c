@@ -12,6 +12,7 @@
 #include "common/bits.h"
 #include "host/packet.h"
 #include "host/vrrp.h"
+#include "host/vrrp_daemon.h"
 #include "log/log.h"
 
 #include <arpa/inet.h>
@@ -37,9 +38,14 @@ static int open_socket(uint8_t family)
     };
     const int fd = packet_open_raw_ip(family, VRRP_PROTOCOL, PACKET_FILTER(code));
 
-    if (fd < 0)
+    if (fd < 0) {
         log_debug("cannot listen for VRRP: %s", strerror(-fd));
-    return fd < 0 ? -1 : fd;
+        return -1;
+    }
+    /* Both stay open until the keeper exits. Without the marker, another vipgossipd on this host
+     * would take the keeper for a keepalived. */
+    (void)vrrp_daemon_open_marker(family);
+    return fd;
 }
 
 void vrrp_watch_open(struct vrrp_watch *watch)

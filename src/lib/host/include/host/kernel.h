@@ -26,6 +26,7 @@
 
 struct kernel_address {
     struct conf_address address;
+    struct conf_address peer; /* of a point-to-point address; family 0: none */
     unsigned ifindex;
     uint8_t scope; /* RT_SCOPE_... */
     uint8_t mark;  /* IFA_PROTO; 0 if there is none */
@@ -103,6 +104,11 @@ bool kernel_address_is_ours(const struct kernel_address *address, bool kernel_ha
 /* True if the address looks like vipgossip's: it has `noprefixroute` or a metric on lo, and is
  * either unusable as a source (deprecated; IPv4 also with host scope or /32) or a host address. */
 bool kernel_address_looks_ours(const struct kernel_address *address);
+
+/* True if Linux may delete `address` along with `primary`, the first IPv4 address of its network on
+ * that interface. */
+bool kernel_address_is_secondary_of(const struct kernel_address *address,
+                                    const struct kernel_address *primary);
 
 bool kernel_name_is_parking(const char *name);
 

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: MIT
+/* leftover: recognizes the addresses that a killed keepalived leaves behind. Does no I/O. */
+#pragma once
+
+#include "conf/conf.h"
+#include "host/host.h"
+
+/* Returns true if `found`, an address of `host`, is a permanent copy of a VIP's address that
+ * another program has put on the VIP's own interface. A pool has no leftovers. */
+bool leftover_matches(const struct conf *conf, const struct host *host,
+                      const struct kernel_address *found);
+
+/* Returns why the host may need that leftover, as a clause, or NULL if it does not. This assumes
+ * that all leftovers are deleted together, each secondary address before its primary one. */
+const char *leftover_why_needed(const struct conf *conf, const struct host *host,
+                                const struct kernel_address *found);

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: MIT
+#include "host/leftover.h"
+
+/* Returns the interface on which the keeper would put `address`, or 0. */
+static unsigned find_own_link(const struct conf *conf, const struct host *host,
+                              const struct conf_vip *vip, const struct conf_address *address)
+{
+    if (vip->interface[0] != '\0') {
+        const struct kernel_link *named = host_find_link_named(host, vip->interface);
+
+        return named != NULL ? named->ifindex : 0;
+    }
+    const struct conf_address *first = &conf->addresses[vip->address_first];
+    const unsigned ifindex = local_find_interface(address, host->routes, host->route_count);
+
+    return ifindex != 0 ? ifindex : local_find_interface(first, host->routes, host->route_count);
+}
+
+/* Returns the VIP of which `found` is a leftover, or NULL. */
+static const struct conf_vip *find_vip(const struct conf *conf, const struct host *host,
+                                       const struct kernel_address *found)
+{
+    const struct kernel_link *link = host_find_link(host, found->ifindex);
+
+    if (link == NULL || found->valid_s != UINT32_MAX || found->mark == KERNEL_MARK)
+        return NULL;
+    const struct conf_vip *vip = conf_find_vip(conf, &found->address, link->name);
+
+    if (vip == NULL || vip->pool != 0)
+        return NULL;
+    return find_own_link(conf, host, vip, &found->address) == link->ifindex ? vip : NULL;
+}
+
+bool leftover_matches(const struct conf *conf, const struct host *host,
+                      const struct kernel_address *found)
+{
+    return find_vip(conf, host, found) != NULL;
+}
+
+/* Returns true if an address that is not a VIP can stand in for `found` on its interface. A
+ * link-local address cannot stand in for a global one. Unless `target` is NULL, the address must
+ * also have `target` in its network. */
+static bool has_substitute(const struct conf *conf, const struct host *host,
+                           const struct kernel_address *found, const struct conf_address *target)
+{
+    for (size_t i = 0; i < host->address_count; i++) {
+        const struct kernel_address *other = &host->addresses[i];
+
+        if (other->ifindex == found->ifindex && other->address.family == found->address.family &&
+            other->scope <= found->scope && other->mark != KERNEL_MARK &&
+            !conf_has_vip_address(conf, &other->address) &&
+            (target == NULL || conf_same_network(&other->address, target, other->address.prefix)))
+            return true;
+    }
+    return false;
+}
+
+/* Returns true if the interface's route to `target` would go with `found`. */
+static bool provides_route(const struct conf *conf, const struct host *host,
+                           const struct kernel_address *found, const struct conf_address *target)
+{
+    return found->address.prefix < conf_address_bits(&found->address) &&
+           conf_same_network(&found->address, target, found->address.prefix) &&
+           !has_substitute(conf, host, found, target);
+}
+
+/* The configuration has already refused a VIP that is a node's own address. */
+static bool carries_heartbeats(const struct conf *conf, const struct host *host,
+                               const struct kernel_address *found)
+{
+    for (unsigned node = 0; node < conf->node_count; node++)
+        for (unsigned path = 0; path < conf->nodes[node].address_count; path++)
+            if (provides_route(conf, host, found, &conf->nodes[node].addresses[path]))
+                return true;
+    return false;
+}
+
+static bool takes_others_along(const struct conf *conf, const struct host *host,
+                               const struct kernel_address *found)
+{
+    for (size_t i = 0; i < host->address_count; i++)
+        if (kernel_address_is_secondary_of(&host->addresses[i], found) &&
+            !leftover_matches(conf, host, &host->addresses[i]))
+            return true;
+    return false;
+}
+
+const char *leftover_why_needed(const struct conf *conf, const struct host *host,
+                                const struct kernel_address *found)
+{
+    const struct conf_vip *vip = find_vip(conf, host, found);
+
+    if (vip == NULL)
+        return NULL;
+    if (!has_substitute(conf, host, found, NULL))
+        return "the interface has no other address of that family";
+    if (takes_others_along(conf, host, found))
+        return "it is the primary address of its network, and other addresses would go with it";
+    if (carries_heartbeats(conf, host, found))
+        return "heartbeats need the route to its network";
+    if (vip->interface[0] == '\0' &&
+        provides_route(conf, host, found, &conf->addresses[vip->address_first]))
+        return "the VIP would have no interface without the route to its network";
+    return NULL;
+}

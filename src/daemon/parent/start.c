@@ -7,6 +7,7 @@
  *   open_cluster  the members of an open cluster, and this node's name and addresses in it
  *   reloader      reads a new configuration and hands it to the children
  *   seeds         resolves the names in `join`
+ *   leftovers     deletes the VIPs that a killed keepalived container has left
  *   children      starts each child with its descriptors and privileges
  *   child         one supervised process
  *   keys          the cluster key, and the engine's keyring
@@ -16,7 +17,10 @@
  */
 #include "parent.h"
 
+#include "leftovers.h"
+
 #include "common/clock.h"
+#include "conf/environment.h"
 #include "conf/members.h"
 #include "host/identity.h"
 #include "host/locate.h"
@@ -348,6 +352,13 @@ static int run_children(struct parent *parent)
     return is_clean ? START_EXIT_OK : START_EXIT_FAILED;
 }
 
+/* Returns true in a container that has taken over the variables of a keepalived image. */
+static bool replaces_keepalived_image(const struct parent *parent)
+{
+    return parent->file == NULL && (parent->setup->deployment & IPC_IN_CONTAINER) != 0 &&
+           conf_environment_has_keepalived_vips();
+}
+
 static int run(struct parent *parent)
 {
     if (keys_read(parent->keys, &parent->setup->conf) < 0)
@@ -364,7 +375,12 @@ static int run(struct parent *parent)
         result = wait_for_duplicate(parent);
     if (result != CONTINUE)
         return result;
-    return complete_setup(parent) < 0 ? START_EXIT_FAILED : run_children(parent);
+    if (complete_setup(parent) < 0)
+        return START_EXIT_FAILED;
+    /* A leftover still serves clients, so it stays until this node is about to take its place. */
+    if (replaces_keepalived_image(parent))
+        leftovers_delete(&parent->setup->conf);
+    return run_children(parent);
 }
 
 /* Detects how the daemon is deployed. The image's entrypoint and Podman set `container`, and

@@ -380,6 +380,11 @@ bool conf_environment_may_lack_self(void)
     return !conf_environment_is_used() && conf_keepalived_is_set() && conf_environment_is_source();
 }
 
+bool conf_environment_has_keepalived_vips(void)
+{
+    return getenv(PREFIX "VIRTUAL_IPS") == NULL && conf_keepalived_is_set();
+}
+
 bool conf_environment_guesses_interface(void)
 {
     return getenv(PREFIX "INTERFACE") == NULL && conf_keepalived_is_set() &&

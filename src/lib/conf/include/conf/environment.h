@@ -23,6 +23,9 @@ bool conf_environment_is_source(void);
 
 /* Returns true if the node list may lack this host, as KEEPALIVED_* may name only its peers. */
 bool conf_environment_may_lack_self(void);
+/* Returns true if KEEPALIVED_* variables name the VIPs, given that the environment is the
+ * configuration. */
+bool conf_environment_has_keepalived_vips(void);
 /* Returns true if the interface comes from KEEPALIVED_INTERFACE, which may be an image's
  * default. */
 bool conf_environment_guesses_interface(void);

@@ -51,9 +51,6 @@ static bool advise_leftover(const struct doctor *doctor, const struct conf_addre
     return true;
 }
 
-#define ADVICE_IF_NEEDED \
-    "If this host needs the address, give the VIP an unused address; otherwise "
-
 /* The holder learns only from this host's daemon that a stray copy has gone. */
 static const char *advise_starting_first(const struct doctor *doctor)
 {
@@ -70,7 +67,7 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
     const char *interface = link != NULL ? link->name : "?";
     const char *text = CONF_ADDRESS_STRING(&address->address);
-    const char *whole = CONF_NETWORK_STRING(&address->address);
+    const struct advice_text deletion = advice_delete_address(&address->address, interface);
     char origin[DOCTOR_PATH_MAX];
     long pid;
     const char *daemon = doctor_find_other_daemon(doctor, &pid);
@@ -89,9 +86,9 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                    interface);
         doctor_remedy(line,
                       "Run 'sysctl -w net.ipv4.conf.all.arp_ignore=1 "
-                      "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or 'ip addr del "
-                      "%s dev %s' if the address is not needed there",
-                      whole, interface);
+                      "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or '%s' if "
+                      "the address is not needed there",
+                      deletion.text);
     } else if (is_own && daemon == NULL) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s is a VIP, but appears to be this host's own address on %s", text, interface);
@@ -109,13 +106,12 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                       doctor_quote(doctor, RUN_DOCTOR).text);
     } else if (find_origin(doctor, text, origin)) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s", text, interface, origin);
-        doctor_remedy(line,
-                      ADVICE_IF_NEEDED "remove it from %s, then run 'ip addr del %s dev %s'%s",
-                      origin, whole, interface, advise_starting_first(doctor));
+        doctor_remedy(line, ADVICE_IF_NEEDED " remove it from %s, then run '%s'%s", origin,
+                      deletion.text, advise_starting_first(doctor));
     } else {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, added by hand or by an unknown program", text,
                    interface);
-        doctor_remedy(line, ADVICE_IF_NEEDED "run 'ip addr del %s dev %s'%s", whole, interface,
+        doctor_remedy(line, ADVICE_IF_NEEDED " run '%s'%s", deletion.text,
                       advise_starting_first(doctor));
     }
 }
@@ -132,8 +128,8 @@ static void say_own(const struct doctor *doctor, const struct kernel_address *ad
     } else if (address->valid_s == UINT32_MAX) {
         doctor_say(line, DOCTOR_WARN, "%s was left on %s by a vipgossipd that was killed", text,
                    interface);
-        doctor_remedy(line, "To remove it, %s, or run 'ip addr del %s dev %s'",
-                      doctor_advise_start(doctor).text, text, interface);
+        doctor_remedy(line, "To remove it, %s, or run '%s'", doctor_advise_start(doctor).text,
+                      advice_delete_address(&address->address, interface).text);
     } else {
         doctor_say(line, DOCTOR_OK, "%s was left on %s by an earlier run, and expires in %u s",
                    text, interface, (unsigned)address->valid_s);

@@ -6,4 +6,5 @@ vg_library(status
           problems/problems_redundancy.c problems/problems_view.c problems/problems_vip.c
           problems/problems_notify.c problems/problems_webhook.c problems/problems_weight.c
           base/advice.c base/pauses.c base/peer.c base/pool.c base/snapshot.c base/snapshot_lookup.c
-  LINK vg_ipc vg_script vg_shared)
+          base/strays.c
+  LINK vg_host vg_ipc vg_script vg_shared)

@@ -23,6 +23,7 @@
  *   problems_view        records a problem; what all rules share
  *
  * base/: the parsed status, and what the rules and other commands derive from it
+ *   strays               another program's copies of a VIP on this host
  *   pauses               tolerated pauses, and the settings that tolerate one
  *   advice               remedies that fit how the daemon is run
  *   peer                 classifies another node
@@ -31,6 +32,7 @@
  *   snapshot_lookup      lookups in the parsed status
  */
 #include "status/command.h"
+#include "base/strays.h"
 #include "common/array.h"
 #include "perfdata.h"
 #include "problems/problems_view.h"
@@ -545,6 +547,7 @@ static int show(const char *socket, const struct style *style, FILE *err)
         return code;
     }
     snapshot_check_files(facts);
+    strays_read_host(facts);
     facts->footnote = style->json ? NULL : &footnote;
     problems_judge(facts, &problems);
     problems_write(&problems, facts->json);

@@ -168,6 +168,11 @@ struct advice_text advice_migrate(const struct snapshot *facts)
                          finish.text);
 }
 
+struct advice_text advice_delete_address(const struct conf_address *address, const char *interface)
+{
+    return advice_format("ip addr del %s dev %s", CONF_NETWORK_STRING(address), interface);
+}
+
 static struct advice_text advise_on_node(const struct snapshot *facts, const char *on_host,
                                          const char *in_container, const char *node)
 {

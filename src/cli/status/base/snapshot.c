@@ -340,8 +340,10 @@ int snapshot_query(const struct invocation *invocation, struct snapshot **ret)
 
 void snapshot_free(struct snapshot *snapshot)
 {
-    if (snapshot != NULL)
-        json_decref(snapshot->json);
+    if (snapshot == NULL)
+        return;
+    json_decref(snapshot->json);
+    host_deinit(&snapshot->host);
     free(snapshot);
 }
 

@@ -9,6 +9,7 @@
 #include "problems/problems_conflict.h"
 
 #include "base/pauses.h"
+#include "base/strays.h"
 #include "shared/duration.h"
 #include "status/peer.h"
 
@@ -165,6 +166,7 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
     "the migration is not finished: VIP %s is still on a host that has not joined (%s)"
 
 #define ADVICE_OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address"
+#define ADVICE_LEFTOVER    ADVICE_IF_NEEDED ", if keepalived has already stopped, run '%s' on %s"
 
 bool problems_find_migration(const struct view *view, const struct snapshot_vip *vip)
 {
@@ -201,27 +203,50 @@ static struct advice_text advise_replacing_keepalived(const struct view *view, c
     return advice_format("stop keepalived on all other hosts first and on %s last", master);
 }
 
+static void report_second_copy(const struct view *view, const struct snapshot_vip *vip,
+                               const char *where, const char *deletions)
+{
+    problems_add(view, CRITICAL("address_added_locally"),
+                 "VIP %s is on %s too, added by another program or by hand; the holder is %s",
+                 vip->name, where, vip->holder);
+    if (deletions[0] != '\0')
+        problems_remedy(view, "stop any keepalived on %s. " ADVICE_LEFTOVER, where, deletions,
+                        where);
+    else
+        problems_remedy(view, ADVICE_OWN_ADDRESS, where);
+}
+
+static void report_only_copy(const struct view *view, const struct snapshot_vip *vip,
+                             const char *where, const char *deletions)
+{
+    const struct advice_text steps = advise_replacing_keepalived(view, where);
+
+    problems_add(view, CRITICAL("address_added_locally"),
+                 "VIP %s is on %s, added by keepalived or by hand, so no node claims it", vip->name,
+                 where);
+    if (deletions[0] != '\0')
+        problems_remedy(view, "to replace keepalived, %s. " ADVICE_LEFTOVER, steps.text, deletions,
+                        where);
+    else
+        problems_remedy(view, "to replace keepalived, %s; " ADVICE_OWN_ADDRESS, steps.text, where);
+}
+
 bool problems_find_added_locally(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_list *nodes = &vip->taken_on;
 
     for (size_t i = 0; i < nodes->count; i++) {
         const char *where = nodes->items[i];
+        char deletions[1024] = "";
 
-        if (vip->holder != NULL) {
-            problems_add(
-                view, CRITICAL("address_added_locally"),
-                "VIP %s is on %s too, added by another program or by hand; the holder is %s",
-                vip->name, where, vip->holder);
-            problems_remedy(view, ADVICE_OWN_ADDRESS, where);
-        } else {
-            problems_add(view, CRITICAL("address_added_locally"),
-                         "VIP %s is on %s, added by keepalived or by hand, so no node claims it",
-                         vip->name, where);
-            problems_remedy(view, "to replace keepalived, %s; " ADVICE_OWN_ADDRESS,
-                            advise_replacing_keepalived(view, where).text, where);
-        }
-        problems_refer(view, "; otherwise ", where, " to see what added it");
+        if (strcmp(where, view->self) == 0)
+            strays_list_deletions(&view->facts->host, vip, deletions, sizeof(deletions));
+        if (vip->holder != NULL)
+            report_second_copy(view, vip, where, deletions);
+        else
+            report_only_copy(view, vip, where, deletions);
+        if (deletions[0] == '\0')
+            problems_refer(view, "; otherwise ", where, " to see what added it");
     }
     return nodes->count > 0 && vip->holder == NULL;
 }

@@ -90,6 +90,11 @@ struct advice_text advice_apply_interval(const struct snapshot *facts);
 /* Returns an interval that suits the round trip, and that the configuration accepts. */
 int advice_interval_s(const struct snapshot *facts, int64_t rtt_us);
 
+/* Returns the command that deletes an address from an interface of the host. */
+struct advice_text advice_delete_address(const struct conf_address *address, const char *interface);
+/* Precedes any advice to delete another program's copy of a VIP. */
+#define ADVICE_IF_NEEDED "If this host needs the address, give the VIP an unused address; otherwise"
+
 /* The remedy if the kernel refuses rules with EPERM, although the daemon has CAP_NET_ADMIN. */
 #define ADVICE_USER_NAMESPACE                                                                    \
     "current kernels let no unprivileged container rewrite packets: use a privileged container " \

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "conf/conf.h"
+#include "host/host.h"
 #include "ipc/status.h"
 #include "shared/client.h"
 #include "shared/invocation.h"
@@ -122,6 +123,7 @@ struct snapshot {
     const char *socket;         /* the control socket that was queried, or NULL */
     bool is_file_newer;         /* see snapshot_check_files() */
     struct snapshot_list changed_secrets; /* likewise */
+    struct host host;           /* empty, unless strays_read_host() has read it */
     struct advice_footnote *footnote; /* see advice.h; NULL: commands are written in full */
     struct snapshot_vip no_vip; /* returned by failed lookups */
     struct snapshot_node no_node;

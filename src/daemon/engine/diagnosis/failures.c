@@ -99,16 +99,39 @@ static void observe_standbys(struct engine *engine, uint8_t index)
     }
 }
 
+/* Returns true if no node has held the VIP yet, because another program has its address. */
+static bool awaits_address(const struct engine *engine, uint8_t vip)
+{
+    const struct vip_view view = engine_vip(engine, vip);
+
+    return !view.ever_held &&
+           (view.answered || view.in_conflict || core_view_occupied(engine->core, vip) != 0);
+}
+
+/* A retry leaves the fault state for a moment. That is no recovery while another program still has
+ * the address on this host. */
+static bool is_in_fault(const struct engine *engine, uint8_t vip)
+{
+    return core_view_presence(engine->core, vip).state == VIP_FAULT ||
+           (engine->inputs.foreign_vips >> vip & 1) != 0;
+}
+
 static void observe_vip(struct engine *engine, uint8_t index)
 {
     const struct verdict_state *verdict = &engine->diagnosis.verdicts[index];
     struct vip_failures *vip = &engine->diagnosis.failures.vips[index];
+    const bool is_down = verdict->value == VERDICT_DOWN;
+    const bool is_faulty = is_in_fault(engine, index);
 
+    if ((is_down || is_faulty) && awaits_address(engine, index)) {
+        flapping_excuse(&vip->flapping, is_down);
+        flapping_excuse(&vip->faults, is_faulty);
+        return;
+    }
     if (verdict->value != VERDICT_UNKNOWN)
-        flapping_observe(&vip->flapping, verdict->value == VERDICT_DOWN, engine->now);
+        flapping_observe(&vip->flapping, is_down, engine->now);
     observe_standbys(engine, index);
-    flapping_observe(&vip->faults, core_view_presence(engine->core, index).state == VIP_FAULT,
-                     engine->now);
+    flapping_observe(&vip->faults, is_faulty, engine->now);
 }
 
 static void observe_absence(const struct engine *engine, struct node_failures *node, bool is_absent)

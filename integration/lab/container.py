@@ -27,7 +27,7 @@ class Container(daemon.Daemon):
     def run(self, *command):
         """As docker exec."""
         return subprocess.run(
-            ["nsenter", f"--mount=/proc/{self.process.pid}/ns/mnt", *command],
+            ["nsenter", f"--target={self.process.pid}", "--mount", "--net", *command],
             capture_output=True, text=True, timeout=20, check=False, env=self.variables)
 
     def status(self):

@@ -81,7 +81,9 @@ def measure(swarm, request, capsys):
     addresses.close()
 
 
-@pytest.mark.parametrize("line", pages.daemon_lines("docs/DOCKER.md"),
+# The line for a converted file has its test in test_replace_keepalived.py.
+@pytest.mark.parametrize("line", [line for line in pages.daemon_lines("docs/DOCKER.md")
+                                  if "VIRTUAL_IPS" in line],
                          ids=lambda line: "keepalived" if "KEEPALIVED_" in line else "own")
 def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
     pair = swarm.all[:2]

@@ -1,0 +1,295 @@
+# SPDX-License-Identifier: MIT
+"""DOCKER.md's "Replace a keepalived container", pasted as printed on two hosts with real Docker
+engines, while keepalived serves a client that keeps its ARP entries as a router does. Run by
+`scripts/test --long container`."""
+import contextlib
+import json
+import re
+import shutil
+import subprocess
+import time
+
+import pytest
+
+from lab import artifacts, docker_hosts, http_client, pages, quick_start, watch
+from lab.docker_hosts import TASK, VIP, until
+
+pytestmark = pytest.mark.docker
+PAGE = "docs/DOCKER.md"
+SERVICE = "web_proxy"
+PRIORITIES = {"node-1": 200, "node-2": 100}
+SWITCH_SECONDS = 1
+# An imported configuration tolerates a pause as long as keepalived does.
+FAILOVER_SECONDS = {"variables": 1.5, "file": 4}
+# keepalived waits for up to four advertisements, and Docker has to start and stop containers.
+BACK_SECONDS = 8
+# Nothing may be waited for this long in a healthy cluster.
+SETTLE_SECONDS = 60
+
+CONFIGURATION = """global_defs {{
+    script_user root
+}}
+vrrp_script proxy {{
+    script "/bin/true"
+    interval 1
+}}
+vrrp_instance one {{
+    state BACKUP
+    interface eth0
+    virtual_router_id 51
+    priority {priority}
+    unicast_peer {{
+        {peer}
+    }}
+    virtual_ipaddress {{
+        {vip}
+    }}
+    track_script {{
+        proxy
+    }}
+}}
+"""
+MOUNT = "/etc/keepalived/keepalived.conf:/etc/keepalived/keepalived.conf"
+OLD_IMAGE = "localhost:0/keepalived"
+CAPABILITIES = "--cap-add=NET_ADMIN --cap-add=NET_BROADCAST --cap-add=NET_RAW"
+RUN_OLD = (f"docker run -d --name keepalived --restart=always --net=host {CAPABILITIES} "
+           f"-v {MOUNT} {OLD_IMAGE}")
+CREATE_OLD = (f"docker service create -q --no-resolve-image --name keepalived --mode global "
+              f"--network host {CAPABILITIES} --mount type=bind,src={MOUNT.replace(':', ',dst=')} "
+              f"{OLD_IMAGE}")
+COMPOSE = """version: "3.8"
+services:
+  keepalived:
+    container_name: vipgossip
+    image: {image}
+    network_mode: host
+    restart: always
+    cap_add: [NET_ADMIN, NET_BROADCAST, NET_RAW]
+    volumes: ["{mount}"]
+    environment:
+      - KEEPALIVED_UNICAST_PEERS=192.168.4.1,192.168.4.2
+      - KEEPALIVED_VIRTUAL_IPS={vip}
+      - KEEPALIVED_PRIORITY={priority}
+      - VIPGOSSIP_KEY
+"""
+
+
+def pack_keepalived():
+    """Returns a tar archive with this machine's keepalived, and what that needs."""
+    programs = [shutil.which("keepalived"), "/bin/true"]
+    libraries = set(re.findall(r"(/\S+) \(", subprocess.getoutput(f"ldd {' '.join(programs)}")))
+    return subprocess.run(["tar", "-chP", "--transform=s|^/||", "/etc/passwd", "/etc/group",
+                           *programs, *libraries, "--no-recursion", "/run", "/tmp"],
+                          capture_output=True, check=True).stdout
+
+
+class Site:
+    """node-1 is keepalived's master."""
+
+    def __init__(self, hosts, addresses):
+        self.hosts, self.addresses = hosts, addresses
+        self.master, self.backup = hosts.all
+        hosts.client.ns.run("sysctl", "-w", "net.ipv4.neigh.eth0.base_reachable_time_ms=600000")
+        hosts.boot()
+        for host, peer in (self.master, self.backup), (self.backup, self.master):
+            host.sh(docker_hosts.PROXY_IMAGE)
+            host.sh(f"""docker import -c 'CMD ["{shutil.which("keepalived")}", "-nlP"]' """
+                    f"- {OLD_IMAGE}", pack_keepalived())
+            host.sh("mkdir /etc/keepalived; cat >/etc/keepalived/keepalived.conf",
+                    CONFIGURATION.format(priority=PRIORITIES[host.name], peer=peer.address,
+                                         vip=VIP).encode())
+        self.key = self.master.sh("docker run --rm vipgossip vipgossip keygen")
+
+    def paste(self, host, start):
+        """Runs the manual's block that begins so, with this host's priority."""
+        block = pages.block(PAGE, start)
+        return host.sh(f"export VIPGOSSIP_KEY={self.key}\n" + block.replace(
+            "PRIORITY=200", f"PRIORITY={PRIORITIES[host.name]}").replace(
+            "docker compose", "docker-compose"))
+
+    def start_vipgossip(self, host, way):
+        self.paste(host, {"file": "mkdir -p /etc/vipgossip && (umask 077; echo \"$VIPGOSSIP_KEY",
+                          "variables": "docker run -d --name vipgossip --restart=always "
+                                       "--net=host --cap-add=NET_ADMIN"}[way])
+
+    def serve(self, start_keepalived):
+        for host in self.hosts.all:
+            host.sh("docker run -d --restart=always -p 80:80 localhost:0/proxy")
+            start_keepalived(host)
+        self.wait_served(self.master)
+
+    def served_by(self):
+        return self.hosts.client.ns.run("curl", "-sf", "-m", "1", "--noproxy", "*",
+                                        f"http://{VIP}/", check=False).strip()
+
+    def wait_served(self, host):
+        wait(lambda: self.served_by() == host.name, f"{host.name} serves the client")
+
+    def wait_ready(self, container="vipgossip"):
+        """Step 2 of the manual."""
+        def is_ready(view):
+            return view and [node["state"] for node in view["nodes"]] == ["alive"] * 2 and \
+                all(check["ok"] for check in view["checks"]) and view["status"] == "critical" and \
+                view["vips"][0]["taken_on"] in ([self.master.name], [self.master.address])
+        for host in self.hosts.all:
+            wait(lambda: is_ready(status(host, container)), f"{host.name} lists the other node")
+
+    def wait_ok(self, container="vipgossip"):
+        for host in self.hosts.all:
+            wait(lambda: (status(host, container) or {}).get("status") == "ok",
+                 f"status is OK on {host.name}")
+
+    def outage(self, what, action):
+        seconds = http_client.longest_outage(self.hosts.client, VIP, action)
+        print(f"{what}: the longest outage is {seconds:.2f} s")
+        return seconds
+
+    def assert_harmless(self, action):
+        """The action is a switch that costs at most a second, and never has two holders."""
+        since_ns = time.monotonic_ns()
+        assert self.outage("the switch", action) <= SWITCH_SECONDS
+        assert self.addresses.dual_ms(VIP, since_ns) == 0
+
+    def assert_fails_over(self, seconds):
+        """Cuts the holder's power, and boots that host again."""
+        holder = self.hosts.holder()
+        [standby] = set(self.hosts.all) - {holder}
+
+        def cut():
+            holder.power_off()
+            self.wait_served(standby)
+
+        assert self.outage("the failover", cut) <= seconds
+        holder.host.ns.ip(f"address flush to {VIP}", "link set eth0 up")
+        holder.boot()
+
+
+def wait(predicate, what):
+    deadline = time.monotonic() + SETTLE_SECONDS
+    until(lambda: predicate() or time.monotonic() > deadline, what)
+    assert time.monotonic() <= deadline, f"after {SETTLE_SECONDS} s still not: {what}"
+
+
+def status(host, container):
+    return json.loads(host.sh(f"docker exec {container} vipgossip status --json", check=False)
+                      or "null")
+
+
+@pytest.fixture
+def site():
+    if reason := docker_hosts.missing():
+        pytest.skip(reason)
+    with contextlib.closing(docker_hosts.Hosts(2, ["docker-compose"])) as hosts, \
+            contextlib.closing(watch.Watch(hosts.net)) as addresses:
+        yield Site(hosts, addresses)
+
+
+@pytest.mark.parametrize("way", FAILOVER_SECONDS)
+@pytest.mark.two_holders("the kernel of a host without power")
+def test_the_procedure_switches_fails_over_and_goes_back(site, way):
+    site.serve(lambda host: host.sh(RUN_OLD))
+
+    def switch():
+        for host in site.hosts.all:
+            site.start_vipgossip(host, way)
+        site.wait_ready()
+        for host in site.backup, site.master:
+            site.paste(host, "docker update --restart=no")
+        site.wait_ok()
+
+    site.assert_harmless(switch)
+    site.assert_fails_over(FAILOVER_SECONDS[way])
+    site.wait_served(site.master)
+    site.wait_ok()
+    assert not site.master.sh("docker ps -q -f name=keepalived")
+
+    def go_back():
+        for host in site.backup, site.master:
+            site.paste(host, "docker stop vipgossip")
+        for host in site.hosts.all:
+            site.paste(host, "docker update --restart=always")
+        site.wait_served(site.master)
+
+    since_ns = time.monotonic_ns()
+    assert site.outage("going back", go_back) <= BACK_SECONDS
+    assert site.addresses.dual_ms(VIP, since_ns) == 0
+
+
+@pytest.mark.parametrize("first", ("master", "backup"))
+@pytest.mark.two_holders("keepalived on the backup takes over from the killed master")
+def test_a_container_that_replaces_a_killed_keepalived_deletes_its_address(site, first):
+    site.serve(lambda host: host.sh(RUN_OLD))
+
+    def replace():
+        for host in site.hosts.all if first == "master" else reversed(site.hosts.all):
+            host.sh("docker rm -f keepalived")
+            site.start_vipgossip(host, "variables")
+            if host is site.master and first == "master":
+                wait(site.backup.holds, "keepalived's backup has taken over")
+            wait(lambda: status(host, "vipgossip"), "the daemon runs")
+        site.wait_ok()
+
+    assert site.outage("the switch", replace) <= 2 * SWITCH_SECONDS
+    site.assert_fails_over(FAILOVER_SECONDS["variables"])
+
+
+@pytest.mark.two_holders("the kernel of a host without power")
+def test_the_command_that_status_prints_after_a_kill_restores_the_failover(site):
+    site.serve(lambda host: host.sh(RUN_OLD))
+    for host in site.hosts.all:
+        site.start_vipgossip(host, "file")
+    site.wait_ready()
+
+    def kill_and_delete():
+        for host in site.backup, site.master:
+            host.sh("docker rm -f keepalived")
+        said = site.master.sh(pages.block(PAGE, "docker exec vipgossip"), check=False)
+        site.master.sh(re.search(r"run '(ip addr del .*?)'", said)[1])
+        site.wait_ok()
+
+    site.assert_harmless(kill_and_delete)
+    site.assert_fails_over(FAILOVER_SECONDS["file"])
+
+
+def test_compose_replaces_the_image_in_place(site):
+    def deploy(host, image):
+        host.sh("cat >docker-compose.yml", COMPOSE.format(
+            image=image, mount=MOUNT, vip=VIP, priority=PRIORITIES[host.name]).encode())
+        site.paste(host, "docker compose up")
+
+    def switch():
+        for host in site.backup, site.master:
+            deploy(host, "vipgossip")
+            wait(lambda: status(host, "vipgossip"), "the new container stays up")
+        site.wait_ok()
+
+    site.serve(lambda host: deploy(host, OLD_IMAGE))
+    site.assert_harmless(switch)
+
+
+def test_the_stack_replaces_a_swarm_service_and_goes_back(site):
+    manager = site.master
+    for host in site.hosts.all:
+        site.hosts.join(host)
+    manager.sh(docker_hosts.PROXY.format(SERVICE))
+    manager.sh(CREATE_OLD)
+    manager.sh("cat >stack.yml", artifacts.stack().read_bytes())
+    site.wait_served(site.master)
+    wait(lambda: not site.backup.holds(), "keepalived has one master")
+
+    def switch():
+        setup = quick_start.blocks("Quick start on a Docker Swarm")[0]
+        manager.sh(setup.replace(quick_start.VIP, VIP))
+        site.wait_ready(TASK)
+        site.paste(manager, "docker service update")
+        site.wait_ok(TASK)
+
+    def go_back():
+        manager.sh("docker stack rm vipgossip")
+        for host in site.hosts.all:
+            wait(lambda: not host.sh("docker ps -q -f name=vipgossip"), "vipgossip has stopped")
+        manager.sh(CREATE_OLD)
+        site.wait_served(site.master)
+
+    site.assert_harmless(switch)
+    assert site.outage("going back", go_back) <= 2 * BACK_SECONDS

@@ -224,7 +224,7 @@ class Patience(Conversions):
         for advert, interval, fall in (("1", "1s", 3), ("0.2", "200ms", 3), ("2", "1s", 5),
                                        ("0.02", "100ms", 2)):
             said = self.convert(0, master("track_interface { eth1 weight -5 }\nversion 3\n"
-                                       f"advert_int {advert}"))
+                                          f"advert_int {advert}"))
             self.assertRegex(said, f"(?s)    interval = {interval}\n.*    fall = {fall}\n")
 
     def test_a_positive_weight_in_the_result_waits_in_both_directions(self):

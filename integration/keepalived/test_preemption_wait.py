@@ -138,15 +138,18 @@ def test_a_host_that_starts_waits_as_under_keepalived(stack, settings):
     assert_alike(*seconds_until("n1", pairs, lambda pair: pair.start("n1")))
 
 
-@pytest.mark.parametrize("settings", ({"preferred": "state MASTER\npriority 255"}, {"weight": -60}),
-                         ids=("owner", "weight"))
+@pytest.mark.parametrize("settings, rise_seconds", (
+    ({"preferred": "state MASTER\npriority 255"}, 0),
+    ({"preferred": "state MASTER", "weight": -60}, 0),
+    ({"weight": -60}, 1),  # the file does not show that this host is preferred, so its rise is 2
+), ids=("owner", "master", "backup"))
 @timing.sensitive()
-def test_a_host_whose_check_recovers_waits_as_under_keepalived(stack, settings):
+def test_a_host_whose_check_recovers_waits_as_under_keepalived(stack, settings, rise_seconds):
     pairs = both(stack, inside=TRACK, **settings)
     seconds_until("n1", pairs, lambda pair: [pair.start(name) for name in PRIORITIES])
     seconds_until("n2", pairs, lambda pair: pair.flag("n1").touch())
     old, new = seconds_until("n1", pairs, lambda pair: pair.flag("n1").unlink())
-    assert_alike(old - 1, new)  # the two checks run up to a second apart
+    assert_alike(old - 1, new - rise_seconds)  # the two checks run up to a second apart
 
 
 @timing.sensitive()

@@ -43,8 +43,8 @@ struct keyword {
     "when it stops, so apply that configuration as soon as 'prepare' or 'finish' has stopped it."
 #define WHY_START_DELAY                                                                       \
     "not part of the result. 'vipgossip migrate prepare' makes vipgossipd wait that long at " \
-    "boot. "                                                                                  \
-    "If you do not use that command, add the unit from '1.6.4 to 1.6.5' in docs/UPGRADE.md, with:"
+    "boot. If you do not use that command, add the unit from '1.6.4 to 1.6.5' in "            \
+    "docs/UPGRADE.md, with:"
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */
 static const struct keyword sections[] = {

@@ -5,6 +5,7 @@
 #include "conf/image.h"
 
 #include <string.h>
+
 #define PRIORITY_DEFAULT 100
 #define DOWN_ADVERTS_MAX 100
 

@@ -88,10 +88,10 @@ def read_lines(root: str, path: str, seen: Set[str]) -> Iterator[Line]:
 def find_default_file(pid: str, root: str) -> str:
     """Returns the file that keepalived reads without -f.
 
-    keepalived prefers the file below its build's prefix, and falls back to /etc. But a package or a
-    version before 2.2.5 reads only /etc, so the path is taken from the program. Running the program
-    with --help would not be safe, because it may come from a container. An empty file is skipped:
-    the snap creates one in /etc.
+    Since version 2.2.5, a keepalived that was configured with --prefix prefers the file below that
+    prefix to the one in /etc. Other builds read only /etc, so the path is taken from the program.
+    Running the program with --help would not be safe, because it may come from a container. An
+    empty file is skipped: the snap creates one in /etc.
     """
     built_in = sorted(BUILT_IN_FILE.findall(read(f"/proc/{pid}/exe")), key=len, reverse=True)
     paths = built_in + [ETC_FILE] + USUAL_FILES if built_in else USUAL_FILES

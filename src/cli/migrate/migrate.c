@@ -244,9 +244,9 @@ static bool prepare(struct migration *self)
         return false;
     keepalived_warn(self->keepalived, &self->conf, self->err);
     self->reports_migration = true;
-    if (!install_key(self) || !drain_routed_vips(self) ||
-        !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd") ||
-        !boot_order_keep(self))
+    /* The daemon starts last, because it calls the VIPs down until it hears of the migration. */
+    if (!install_key(self) || !drain_routed_vips(self) || !boot_order_keep(self) ||
+        !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
         return false;
     if (!wait_until(self, progress_is_ready, READY_MS))
         return CLI_FAIL(false, self->err,

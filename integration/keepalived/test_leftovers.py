@@ -93,11 +93,13 @@ def test_the_leftovers_are_deleted_and_the_node_holds_the_vip(site, variables, l
      {"KEEPALIVED_VIRTUAL_IPS": f"{VIP} {VIP6}"}, "no other address of that family"),
     ([f"address add 203.0.113.{last}/29 dev eth0" for last in (1, 2)],
      {"KEEPALIVED_VIRTUAL_IPS": "203.0.113.1/29 dev eth0"}, "other addresses would go with it"),
+    ([LEFTOVER, f"route add default via 10.77.0.254 src {VIP}"], {}, "its source address"),
     (["address add 10.88.0.9/24 dev eth0"],
      {"KEEPALIVED_VIRTUAL_IPS": "10.88.0.9/24 dev eth0", "VIPGOSSIP_NODE": None,
       "KEEPALIVED_UNICAST_PEERS": "10.77.0.1 10.88.0.2"}, "heartbeats need"),
 ), ids=("with a lifetime", "on another interface", "our variable", "a whole configuration",
-        "under systemd", "last of its family", "primary", "route to a peer"))
+        "under systemd", "last of its family", "primary", "source of a route",
+        "route to a peer"))
 def test_any_other_address_stays(site, commands, variables, why):
     for command in commands:
         site.ns.run("ip", *command.split())

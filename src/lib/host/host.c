@@ -117,6 +117,16 @@ bool host_connected_parse(struct nlmsghdr *message, struct local_route *ret)
     return kernel_route_parse(message, &route) && read_connected(&route, ret);
 }
 
+/* The route that the kernel adds for an address's own network does not count. */
+static void note_source(struct host *host, const struct kernel_route *route)
+{
+    if (route->source.family == 0 || route->protocol == RTPROT_KERNEL)
+        return;
+    for (size_t i = 0; i < host->address_count; i++)
+        if (conf_address_equal(&host->addresses[i].address, &route->source))
+            host->addresses[i].is_route_source = true;
+}
+
 /* Keeps connected routes only: a router may have a million others. */
 static void add_route(void *arg, struct nlmsghdr *message)
 {
@@ -129,6 +139,7 @@ static void add_route(void *arg, struct nlmsghdr *message)
         return;
     default_route_choose(
         route.network.family == AF_INET ? &reading->default_ipv4 : &reading->default_ipv6, &route);
+    note_source(host, &route);
     if (read_connected(&route, &found))
         host->routes = append(reading, host->routes, &host->route_count,
                               (struct iovec){&found, sizeof(found)});

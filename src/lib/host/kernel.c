@@ -215,6 +215,7 @@ bool kernel_route_parse(struct nlmsghdr *message, struct kernel_route *ret)
                      all.by_type[RTA_MULTIPATH] == NULL};
     (void)kernel_read_address(all.by_type[RTA_DST], header.rtm_family, &ret->network);
     (void)kernel_read_address(all.by_type[RTA_GATEWAY], header.rtm_family, &ret->gateway);
+    (void)kernel_read_address(all.by_type[RTA_PREFSRC], header.rtm_family, &ret->source);
     if (all.by_type[RTA_MULTIPATH] != NULL)
         read_first_hop(all.by_type[RTA_MULTIPATH], ret);
     return true;

@@ -96,6 +96,8 @@ const char *leftover_why_needed(const struct conf *conf, const struct host *host
         return "the interface has no other address of that family";
     if (takes_others_along(conf, host, found))
         return "it is the primary address of its network, and other addresses would go with it";
+    if (found->is_route_source)
+        return "a route has it as its source address, and would go with it";
     if (carries_heartbeats(conf, host, found))
         return "heartbeats need the route to its network";
     if (vip->interface[0] == '\0' &&

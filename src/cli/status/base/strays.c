@@ -43,7 +43,7 @@ void strays_list_deletions(const struct host *host, const struct snapshot_vip *v
         const struct kernel_address *found = &host->addresses[i];
         const struct kernel_link *link = host_find_link(host, found->ifindex);
 
-        if (is_stray(vip, found, link) && !has_secondary(host, found))
+        if (is_stray(vip, found, link) && !has_secondary(host, found) && !found->is_route_source)
             (void)buffer_append_whole(text, size, "%s%s", buffer_separator(text, "; "),
                                       advice_delete_address(&found->address, link->name).text);
     }

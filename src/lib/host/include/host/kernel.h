@@ -31,10 +31,11 @@ struct kernel_address {
     uint8_t scope; /* RT_SCOPE_... */
     uint8_t mark;  /* IFA_PROTO; 0 if there is none */
     uint32_t flags;
-    uint32_t metric;  /* 0: none */
-    uint32_t valid_s; /* lifetime; UINT32_MAX: unlimited */
-    bool is_parked;   /* on a device named KERNEL_PARKING_PREFIX... */
-    char label[16];   /* IPv4: the name of its interface, or an alias such as eth0:1 */
+    uint32_t metric;      /* 0: none */
+    uint32_t valid_s;     /* lifetime; UINT32_MAX: unlimited */
+    bool is_parked;       /* on a device named KERNEL_PARKING_PREFIX... */
+    bool is_route_source; /* a route names it as `src`; only host_read() finds that out */
+    char label[16];       /* IPv4: the name of its interface, or an alias such as eth0:1 */
 };
 
 struct kernel_link {
@@ -61,6 +62,7 @@ struct kernel_link {
 struct kernel_route {
     struct conf_address network; /* prefix 0: a default route */
     struct conf_address gateway; /* family 0: no gateway of the route's family */
+    struct conf_address source;  /* family 0: none is preferred */
     unsigned ifindex;
     uint32_t metric;
     uint8_t protocol; /* RTPROT_... */

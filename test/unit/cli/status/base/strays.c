@@ -57,6 +57,7 @@ static void a_copy_that_is_no_leftover_or_takes_another_along_gets_no_command(vo
     host.address_count = 0;
     (void)add(KUBE_IPVS, "10.0.0.100", 32);
     add(ETH0, "10.0.0.100", 32)->mark = KERNEL_MARK;
+    add(ETH0, "10.0.0.100", 16)->is_route_source = true;
     add(ETH0, "fd00::100", 64)->valid_s = 3600;
     (void)add(ETH0, "10.0.0.100", 24);
     add(ETH0, "10.0.0.1", 24)->flags = IFA_F_SECONDARY;

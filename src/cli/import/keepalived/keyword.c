@@ -41,9 +41,10 @@ struct keyword {
 #define WHY_HOST_SETTING                                                                      \
     "not converted. Move it to the network configuration of the host. keepalived removes it " \
     "when it stops, so apply that configuration as soon as 'prepare' or 'finish' has stopped it."
-#define WHY_START_DELAY                                                                       \
-    "not part of the result. 'vipgossip migrate prepare' makes vipgossipd wait that long at " \
-    "boot. If you do not use that command, add the unit from '1.6.4 to 1.6.5' in "            \
+#define WHY_START_DELAY                                                                        \
+    "not part of the result. 'vipgossip migrate prepare' makes vipgossipd wait that long at "  \
+    "boot. A container has no boot order, so there add that time to preempt_delay. On a host " \
+    "that does not use migrate, add the unit from '1.6.4 to 1.6.5' in "                        \
     "docs/UPGRADE.md, with:"
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */

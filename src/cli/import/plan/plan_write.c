@@ -216,6 +216,11 @@ static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip 
     (void)fprintf(out, "}\n");
 }
 
+/* With a rise above 1, keepalived stayed failed through the single successes of such a service. */
+#define CRASH_LOOP_HINT                                                                           \
+    " Also lower it if the service may fail and recover by turns, because each success restarts " \
+    "the count."
+
 static void write_counts(const struct plan *plan, FILE *out, const struct plan_check *check)
 {
     if (check->added_rise > 0)
@@ -231,8 +236,9 @@ static void write_counts(const struct plan *plan, FILE *out, const struct plan_c
                       arena_format(plan->arena,
                                    "Raised from %d, because keepalived's backup waited before it "
                                    "preempted, so a brief failure did not move the VIP. Lower it "
-                                   "for a faster failover, or if you delete the weight.",
-                                   check->fall - check->added_fall));
+                                   "for a faster failover, or if you delete the weight.%s",
+                                   check->fall - check->added_fall,
+                                   check->rise - check->added_rise > 1 ? CRASH_LOOP_HINT : ""));
     (void)fprintf(out, "    fall = %d\n", check->fall);
 }
 

@@ -52,6 +52,7 @@
  */
 #include "import/command.h"
 
+#include "base/default_file.h"
 #include "container/container_file.h"
 #include "container/container_hosts.h"
 #include "import/survey.h"
@@ -402,6 +403,13 @@ int import_command(const struct invocation *invocation)
     const size_t count = invocation->operand_count > 0 ? invocation->operand_count : 1;
 
     survey_find_file("", 0, own);
+    const char *other = invocation->operand_count == 0 ? default_file_find_other(own) : NULL;
+
+    if (other != NULL)
+        (void)fprintf(invocation->streams.err,
+                      "vipgossip: converting %s, which this keepalived reads by default.\n"
+                      "If it runs with '-f %s', pass that file instead.\n",
+                      own, other);
     for (size_t i = 0; i < invocation->operand_count; i++) {
         const char *name = invocation->operands[i];
 

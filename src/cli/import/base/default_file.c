@@ -80,6 +80,11 @@ static const char *find_first_with_content(const char *root)
     return USUAL_FILE;
 }
 
+const char *default_file_find_other(const char *found)
+{
+    return strcmp(found, USUAL_FILE) != 0 && find_size("", USUAL_FILE) > 0 ? USUAL_FILE : NULL;
+}
+
 void default_file_find(const char *root, const char *program, char ret[static PATH_MAX])
 {
     ret[0] = '\0';

@@ -204,7 +204,7 @@ class Patience(Conversions):
         for timeout, wanted in ((2, "1 3"), (3, "1 2"), (5, "1 2"), (6, "1 1")):
             text = script(f"weight 2, timeout {timeout}") + master(TRACK)
             self.assertEqual(self.counts(text), [wanted])
-            self.assertEqual("set fall = 3." in self.convert(0, text), wanted != "1 3")
+            self.assertEqual("set fall = 3 and" in self.convert(0, text), wanted != "1 3")
         built_in = script("weight 2, timeout 9", "pidof a")
         self.assertEqual(self.counts(built_in + master(TRACK)), ["1 3"])
 

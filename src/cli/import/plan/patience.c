@@ -67,7 +67,7 @@ static int limit_for_hang(struct plan *plan, const struct plan_check *check,
         return wanted;
     note_add(plan->notes, &(struct note){.severity = NOTE_INFO},
              "check %s: a brief failure may move the VIP, although it did not under keepalived. To "
-             "prevent that, set fall = %d. Shorten the timeout too, because a service that hangs "
+             "prevent that, set fall = %d and shorten the timeout, because a service that hangs "
              "keeps the VIP for that many timeouts.",
              check->name, (int)value_clamp(check->fall + wanted, 1, CHECK_COUNT_MAX));
     return (int)(allowed_ms / check->timeout_ms);
@@ -132,6 +132,6 @@ void patience_add(struct plan *plan, const struct plan_vip *vip, struct plan_che
     if (check->added_rise + check->added_fall > 0 && is_from_variables(plan, check))
         note_add(plan->notes, &(struct note){.severity = NOTE_INFO},
                  "If you use the variables instead of this file, check %s has rise = %d and fall = "
-                 "%d. A brief failure can then move the VIP.",
+                 "%d, so a brief failure can move the VIP.",
                  check->name, check->rise - check->added_rise, check->fall - check->added_fall);
 }

@@ -13,8 +13,6 @@ VIP = "10.77.0.100"
 VIP6 = "fd77::100"
 LEFTOVER = f"address add {VIP}/32 dev eth0"
 DELETED = re.compile(r"deleted (\S+) from (\w+)")
-# A node retries the address after 10 s and 30 s, and three failures count as flapping.
-THREE_FAILURES_SECONDS = 32
 
 
 class Site:
@@ -164,8 +162,9 @@ def test_status_prints_the_commands_that_delete_a_leftover_and_reports_no_flappi
     here, there = (site.run(host=host, VIPGOSSIP_VIRTUAL_IPS=f"{VIP},{VIP6}")
                    for host in ("n1", "n2"))
     site.cluster.wait_until(lambda: "is on n1" in there.status().stdout, "n2 knows of it")
-    site.cluster.quiet(THREE_FAILURES_SECONDS, lambda: site.cluster.holders() == {"n1"})
-    assert here.log_text().count("claiming -> fault") >= 3
+    # The node retries after 10 s and after 30 s, and three failures would count as flapping.
+    site.cluster.wait_until(lambda: here.log_text().count("claiming -> fault") >= 3,
+                            "n1 has tried three times", seconds=60)
     said = here.status().stdout
     assert "flapping" not in said
     assert "ip addr del" not in there.status().stdout

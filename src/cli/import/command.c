@@ -396,20 +396,27 @@ enum import_result import_files(const struct import_file *files, size_t count, F
     return ret;
 }
 
+/* Finds the file to convert if the command names none. */
+static void find_own_file(FILE *err, char ret[static PATH_MAX])
+{
+    survey_find_file("", 0, ret);
+    const char *other = default_file_find_other(ret);
+
+    if (other != NULL)
+        (void)fprintf(err,
+                      "vipgossip: converting %s, which this keepalived reads by default.\n"
+                      "If it runs with '-f %s', pass that file instead.\n",
+                      ret, other);
+}
+
 int import_command(const struct invocation *invocation)
 {
-    char own[PATH_MAX];
+    char own[PATH_MAX] = "";
     struct import_file files[OPERANDS_MAX] = {{.name = own}};
     const size_t count = invocation->operand_count > 0 ? invocation->operand_count : 1;
 
-    survey_find_file("", 0, own);
-    const char *other = invocation->operand_count == 0 ? default_file_find_other(own) : NULL;
-
-    if (other != NULL)
-        (void)fprintf(invocation->streams.err,
-                      "vipgossip: converting %s, which this keepalived reads by default.\n"
-                      "If it runs with '-f %s', pass that file instead.\n",
-                      own, other);
+    if (invocation->operand_count == 0)
+        find_own_file(invocation->streams.err, own);
     for (size_t i = 0; i < invocation->operand_count; i++) {
         const char *name = invocation->operands[i];
 

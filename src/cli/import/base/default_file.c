@@ -8,11 +8,13 @@
 
 #include "common/array.h"
 
+#include <fcntl.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define USUAL_FILE DEFAULT_FILE_DIRECTORY "keepalived.conf"
 #define LOCAL_FILE "/usr/local" USUAL_FILE /* of a build from source with the default prefix */
@@ -29,29 +31,38 @@ static off_t find_size(const char *root, const char *path)
     return stat(full, &status) == 0 ? status.st_size : -1;
 }
 
-static bool is_prefixed_file(const char *text)
+/* Copies to `ret` the string in `bytes` that is USUAL_FILE with a prefix, if there is one. */
+static void search_strings(const char *bytes, size_t size, char ret[static PATH_MAX])
 {
-    const size_t length = strlen(text);
+    const char *end = bytes + size;
 
-    return text[0] == '/' && length > strlen(USUAL_FILE) && length < PATH_MAX &&
-           strcmp(text + length - strlen(USUAL_FILE), USUAL_FILE) == 0;
+    for (const char *hit = bytes;
+         (hit = memmem(hit, (size_t)(end - hit), USUAL_FILE, sizeof(USUAL_FILE))) != NULL; hit++) {
+        const char *before = memrchr(bytes, '\0', (size_t)(hit - bytes));
+        const char *text = before != NULL ? before + 1 : bytes;
+
+        if (text < hit && text[0] == '/' && strlen(text) < PATH_MAX)
+            (void)snprintf(ret, PATH_MAX, "%s", text);
+    }
 }
 
 /* Copies the prefixed path among the program's strings to `ret`, if it has one. Returns false if
- * the program cannot be read. */
+ * the program cannot be opened. */
 static bool search_program(const char *path, char ret[static PATH_MAX])
 {
-    FILE *program = fopen(path, "re");
-    char *text = NULL;
-    size_t size = 0;
+    const int fd = open(path, O_RDONLY | O_CLOEXEC);
+    struct stat status;
 
-    if (program == NULL)
+    if (fd < 0)
         return false;
-    while (getdelim(&text, &size, '\0', program) > 0)
-        if (is_prefixed_file(text))
-            (void)snprintf(ret, PATH_MAX, "%s", text);
-    free(text);
-    (void)fclose(program);
+    const size_t size = fstat(fd, &status) == 0 ? (size_t)status.st_size : 0;
+    void *bytes = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
+
+    (void)close(fd);
+    if (bytes != MAP_FAILED) {
+        search_strings(bytes, size, ret);
+        (void)munmap(bytes, size);
+    }
     return true;
 }
 

@@ -29,11 +29,13 @@ def add_router(cluster):
 
 class ProxyArp:
     """Replies to ARP requests for the addresses that `answers` accepts. Unlike Linux it replies to
-    probes too, as the gateways of clouds do."""
+    probes too, as the gateways of clouds do. Each reply takes `delay_s`, however many others are
+    pending, because the nodes expect all replies of a gateway to take about equally long."""
 
     def __init__(self, host, answers, delay_s):
         self.mac, self.answers, self.delay_s = frames.mac_bytes(host.mac), answers, delay_s
         self.replied = set()
+        self.timers = []
         self.stopped = threading.Event()
         with host.ns.inside():
             self.socket = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)
@@ -52,14 +54,20 @@ class ProxyArp:
             address = str(ipaddress.ip_address(target))
             # Requests of the nodes' kernels are left alone, so that heartbeats need no routing.
             if operation == 1 and sender == bytes(4) and self.answers(address):
-                self.stopped.wait(self.delay_s)
-                self.socket.send(mac + self.mac + frame[12:20] + struct.pack("!H", 2) + self.mac
-                                 + target + mac + sender)
-                self.replied.add(address)
+                answer = (mac + self.mac + frame[12:20] + struct.pack("!H", 2) + self.mac
+                          + target + mac + sender)
+                self.timers.append(threading.Timer(self.delay_s, self.reply, (answer, address)))
+                self.timers[-1].start()
+
+    def reply(self, frame, address):
+        self.socket.send(frame)
+        self.replied.add(address)
 
     def close(self):
         self.stopped.set()
         self.thread.join(5)
+        for timer in self.timers:
+            timer.join(5)
         self.socket.close()
 
 

@@ -49,6 +49,17 @@ const struct kernel_link *host_find_link_named(const struct host *host, const ch
     return host_find_link(host, if_nametoindex(name)); /* resolves alternative names */
 }
 
+unsigned host_link_of_vip(const struct host *host, const struct conf *conf,
+                          const struct conf_vip *vip)
+{
+    if (vip->interface[0] == '\0')
+        return local_find_interface(&conf->addresses[vip->address_first], host->routes,
+                                    host->route_count);
+    const struct kernel_link *named = host_find_link_named(host, vip->interface);
+
+    return named != NULL ? named->ifindex : 0;
+}
+
 /* Stores `item` after the `*count` items of `list`, doubling a full list. Returns the list. */
 static void *append(struct reading *reading, void *list, size_t *count, struct iovec item)
 {

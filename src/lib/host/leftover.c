@@ -5,15 +5,9 @@
 static unsigned find_own_link(const struct conf *conf, const struct host *host,
                               const struct conf_vip *vip, const struct conf_address *address)
 {
-    if (vip->interface[0] != '\0') {
-        const struct kernel_link *named = host_find_link_named(host, vip->interface);
+    const unsigned routed = local_find_interface(address, host->routes, host->route_count);
 
-        return named != NULL ? named->ifindex : 0;
-    }
-    const struct conf_address *first = &conf->addresses[vip->address_first];
-    const unsigned ifindex = local_find_interface(address, host->routes, host->route_count);
-
-    return ifindex != 0 ? ifindex : local_find_interface(first, host->routes, host->route_count);
+    return vip->interface[0] == '\0' && routed != 0 ? routed : host_link_of_vip(host, conf, vip);
 }
 
 /* Returns the VIP of which `found` is a leftover, or NULL. */

@@ -81,16 +81,6 @@ static unsigned add_best(struct choice *choice, unsigned ifindex, const struct c
 
 /* --- the links of the VIPs --- */
 
-static unsigned link_of_vip(const struct own_view *view, const struct conf_vip *vip)
-{
-    if (vip->interface[0] == '\0')
-        return local_find_interface(&view->conf->addresses[vip->address_first], view->host->routes,
-                                    view->host->route_count);
-    const struct kernel_link *named = host_find_link_named(view->host, vip->interface);
-
-    return named != NULL ? named->ifindex : 0;
-}
-
 /* Adds an address on the link of each VIP of `family`, unless the node has one there. Returns false
  * if a link has no address of that family. */
 static bool add_on_links(struct choice *choice, uint8_t family)
@@ -104,7 +94,7 @@ static bool add_on_links(struct choice *choice, uint8_t family)
 
         if (vip->address_count == 0 || address->family != family)
             continue;
-        const unsigned ifindex = link_of_vip(choice->view, vip);
+        const unsigned ifindex = host_link_of_vip(choice->view->host, conf, vip);
         if (ifindex == 0 || ifindex == KERNEL_LOOPBACK ||
             has_chosen_on(choice, ifindex, AF_UNSPEC) ||
             choice->found.address_count == CONF_PATHS_MAX)
@@ -143,7 +133,8 @@ static bool may_use_other_link(const struct choice *choice)
     if (conf->heartbeat_interfaces.count > 0)
         return conf->join.count > 0;
     for (unsigned i = 0; i < conf->vip_count; i++)
-        if (conf->vips[i].interface[0] != '\0' && link_of_vip(choice->view, &conf->vips[i]) != 0)
+        if (conf->vips[i].interface[0] != '\0' &&
+            host_link_of_vip(choice->view->host, conf, &conf->vips[i]) != 0)
             return true;
     return conf->join.count > 0 || choice->former->witness;
 }

@@ -27,6 +27,11 @@ const struct kernel_link *host_find_link_named(const struct host *host, const ch
 /* Returns the index of the interface that has the address, or 0. */
 unsigned host_link_of(const struct host *host, const struct conf_address *address);
 
+/* Returns the index of the VIP's configured interface. Without one, returns that of the interface
+ * whose network has the VIP's first address. Returns 0 if there is no such interface. */
+unsigned host_link_of_vip(const struct host *host, const struct conf *conf,
+                          const struct conf_vip *vip);
+
 /* Parses RTM_NEWROUTE. Returns false unless it is a connected route of the main table. */
 bool host_connected_parse(struct nlmsghdr *message, struct local_route *ret);
 

@@ -71,7 +71,8 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     char origin[DOCTOR_PATH_MAX];
     long pid;
     const char *daemon = doctor_find_other_daemon(doctor, &pid);
-    const bool is_own = doctor_is_own_address(doctor, address);
+    /* Deleting the source address of a route deletes that route too. */
+    const bool is_own = doctor_is_own_address(doctor, address) || address->is_route_source;
 
     if (daemon != NULL && doctor_can_migrate(doctor, daemon) &&
         doctor_has_keepalived_setup(doctor)) {

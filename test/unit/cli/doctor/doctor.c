@@ -149,6 +149,9 @@ static void test_address_is_ours_by_its_mark_and_else_somebody_is_named(void **s
            "ip addr del 10.0.0.100/32 dev eth0");
     vip->address.prefix = 24;
     expect(patient, doctor_address, DOCTOR_FAIL, "unknown program", "ip addr del 10.0.0.100/24");
+    vip->is_route_source = true;
+    expect(patient, doctor_address, DOCTOR_FAIL, "this host's own address", "an unused address");
+    vip->is_route_source = false;
     patient->addresses[0] = *vip; /* the primary address, with a second one behind it */
     vip->address = ipv4("10.0.0.1");
     expect(patient, doctor_address, DOCTOR_FAIL, "this host's own address", "an unused address");

@@ -352,7 +352,7 @@ static int run_children(struct parent *parent)
     return is_clean ? START_EXIT_OK : START_EXIT_FAILED;
 }
 
-/* Returns true in a container that has taken over the variables of a keepalived image. */
+/* Returns true in a container whose VIPs come from the variables of a keepalived image. */
 static bool replaces_keepalived_image(const struct parent *parent)
 {
     return parent->file == NULL && (parent->setup->deployment & IPC_IN_CONTAINER) != 0 &&

@@ -80,11 +80,16 @@ static void handle_drain(struct core *core, const struct event *event)
 static void handle_check(struct core *core, const struct event *event)
 {
     const uint8_t check = event->check.check;
-    const bool has_recovered =
-        event->check.is_stall
-            ? health_set_stalled(core, check, !event->check.passed)
-            : health_result(core, check, event->check.passed, event->check.is_final);
-    start_delays(core, has_recovered ? BIT(check) : 0);
+    if (event->check.is_stall) {
+        start_delays(core, health_set_stalled(core, check, !event->check.passed) ? BIT(check) : 0);
+        return;
+    }
+    const enum health_outcome outcome =
+        health_result(core, check, event->check.passed, event->check.is_final);
+    if (outcome == HEALTH_RECOVERED)
+        start_delays(core, BIT(check));
+    else if (outcome == HEALTH_UNSTEADY)
+        vip_prolong_delays(core, check);
 }
 
 static void handle_link_probe(struct core *core, const struct event *event)

@@ -272,14 +272,36 @@ static void follow_successors(struct judge *judge, uint8_t node)
     }
 }
 
-/* Checks that a node does not preempt a healthy holder before preempt_delay has expired. The delay
- * begins no sooner than the first results of its checks. */
+/* Is the node's preempt_delay certainly running? It begins no sooner than the first results of the
+ * node's checks. */
+static bool is_delayed(const struct judge *judge, uint8_t node, uint8_t vip)
+{
+    const uint64_t began_ns = longest(shortest(judge->nodes[node].checked_ns, now_of(judge)),
+                                      judge->vips[vip].prolonged_ns[node]);
+    return since(judge, began_ns) < judge->preempt_delay_ns / 100 * (judge->slewed ? 90 : 98);
+}
+
+void judge_unsteady_run(struct judge *judge, uint8_t node)
+{
+    for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
+        const uint64_t holders = judge->vips[vip].holders;
+        if (holders == 0 || (holders & BIT(node)) != 0 || !is_delayed(judge, node, vip)) {
+            continue;
+        }
+        const struct judge_node *holder = &judge->nodes[__builtin_ctzll(holders)];
+        if (holder->healthy && !holder->check_fails && holder->broken == 0) {
+            judge->vips[vip].prolonged_ns[node] = now_of(judge);
+        }
+    }
+    judge_fault(judge);
+}
+
+/* Checks that a node does not preempt a healthy holder before preempt_delay has expired. */
 static void judge_preempt_delay(struct judge *judge, uint8_t node, const struct change *change)
 {
-    const uint64_t began_ns = shortest(judge->nodes[node].checked_ns, now_of(judge));
     if (change->to == VIP_CLAIMING && change->reason == REASON_PREFERRED &&
         (judge->vips[change->vip].takers & BIT(node)) == 0 &&
-        since(judge, began_ns) < judge->preempt_delay_ns / 100 * (judge->slewed ? 90 : 98)) {
+        is_delayed(judge, node, change->vip)) {
         judge_break(judge, RULE_DELAY, node, change->vip);
     }
 }

@@ -210,6 +210,7 @@ struct judge_vip {
     bool taken[NODES_MAX];            /* the successor has taken the VIP */
     uint64_t releasing_ns[NODES_MAX]; /* start of the last release */
     uint64_t foreign_ns[NODES_MAX];   /* when another program removed it; 0: restored */
+    uint64_t prolonged_ns[NODES_MAX]; /* when an unsteady check last restarted preempt_delay */
     uint64_t takers;                  /* bitmask of nodes whose take may be in force */
     bool knows_latest;   /* `takers` has only the latest take, which all nodes have heard of */
     unsigned moves;      /* additions of the address since judge_moves_begin() */
@@ -324,6 +325,9 @@ void judge_holds_back(struct judge *judge, uint64_t span_ns);
 void judge_check(struct judge *judge, uint8_t node, bool passed);
 /* Notes that the checks of a node that has started have no results yet, or have now passed. */
 void judge_first_results(struct judge *judge, uint8_t node, bool have_come);
+/* Notes a run of the node's check with a weight that leaves the check ok: a failure, or the success
+ * after one. */
+void judge_unsteady_run(struct judge *judge, uint8_t node);
 void judge_container(struct judge *judge, uint8_t vip);
 void judge_refuses(struct judge *judge, uint8_t node);
 void judge_condition(struct judge *judge, uint8_t node, bool healthy, bool drained);

@@ -170,6 +170,8 @@ MUTANTS = {
         "mono_add(core->now, core->config.vips[vip].preempt_delay_ns)", "core->now")]},
     "a slow check uses up preempt_delay": {"core/holding/start.c": [(
         " && !group_fitness(core, vip).is_pending", "")]},
+    "a failed run does not restart preempt_delay": {"core/dispatch.c": [(
+        "outcome == HEALTH_UNSTEADY", "false")]},
     "the lower of two holders stays": {"core/holding/split_brain.c": [(
         "election_prefers(core, vip, node, self) && !split_brain_is_deaf(core, node))",
         "election_prefers(core, vip, node, self) && node == self)")]},

@@ -576,7 +576,7 @@ UNITS = QUORUM_UNITS | {
         "settling ignores the round trip": {"core/holding/wait.c": [(
             " + round_trip_ns", "")]},
         "a recovery starts no delay": {"core/health/health.c": [(
-            "return had_failed &&", "return false &&")]},
+            "return HEALTH_RECOVERED;", "return HEALTH_NONE;")]},
         "a delay holds back a failover by weight": {"core/holding/own.c": [(
             "!(ends && ", "!(false && ")]},
         "a weight overrides the delay never": {"core/holding/own.c": [(

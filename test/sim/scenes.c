@@ -44,7 +44,7 @@ void swarm_configure(void *arg, uint8_t self, struct core_config *ret)
         ret->check_count = 1;
         ret->first_result_ns = ret->first_result_ns != 0 ? ret->first_result_ns : NS_PER_S;
         ret->checks[0] = (struct core_check){.rise = 1,
-                                             .fall = 1,
+                                             .fall = swarm->has_unsteady_check ? 2 : 1,
                                              .weight = judge->weight_of_check,
                                              .is_general = judge->weight_of_check != 0,
                                              .vips = 1};

@@ -5,7 +5,8 @@
  */
 #include "swarm_private.h"
 
-#define SCENES_MAX 4U /* after each recovery */
+#define SCENES_MAX  4U /* after each recovery */
+#define HICCUPS_MAX 3U
 
 static void play(struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
@@ -73,6 +74,20 @@ static void start_with_slow_checks(struct swarm *swarm, uint8_t node)
     cluster_withhold_checks(swarm->cluster, false);
 }
 
+/* Each failed run is followed by a success. Most come within the delay, and some after it. */
+static void run_unsteady_check(struct swarm *swarm, uint8_t node)
+{
+    struct judge *judge = &swarm->judge;
+    for (uint64_t left = 2 * draw(swarm, HICCUPS_MAX + 1); left > 0; left--) {
+        const bool passes = left % 2 == 1;
+        cluster_run(swarm->cluster, draw(swarm, judge->preempt_delay_ns * 9 / 8));
+        journal_say(judge->journal, cluster_now(swarm->cluster), "%s: one run of its check %s",
+                    cluster_node_name(swarm->cluster, node), passes ? "passes" : "fails");
+        judge_unsteady_run(judge, node);
+        cluster_check(swarm->cluster, node, passes);
+    }
+}
+
 void swarm_slow_checks(struct swarm *swarm)
 {
     const struct judge *judge = &swarm->judge;
@@ -88,7 +103,11 @@ void swarm_slow_checks(struct swarm *swarm)
     const uint8_t holder = (uint8_t)__builtin_ctzll(holders);
     swarm_die(swarm, holder);
     swarm_converge(swarm);
+    swarm->has_unsteady_check = judge->weight_of_check != 0;
     start_with_slow_checks(swarm, holder);
+    if (swarm->has_unsteady_check) {
+        run_unsteady_check(swarm, holder);
+    }
     swarm_converge(swarm);
     swarm_exercise(swarm, FEATURE_SLOW_CHECKS);
 }

@@ -78,8 +78,9 @@ struct swarm {
     uint64_t kernel_ns;      /* maximum extra kernel delay */
     int16_t weight_of_check;
     bool has_check;
-    bool has_services; /* each VIP has a check of its own */
-    bool spreads;      /* a node's priorities differ from VIP to VIP */
+    bool has_unsteady_check; /* on a node that starts now, that check survives one failed run */
+    bool has_services;       /* each VIP has a check of its own */
+    bool spreads;            /* a node's priorities differ from VIP to VIP */
     bool attacker;
     bool has_operator;       /* see repair.c */
     uint64_t network_due_ns; /* when the operator repairs the network; 0: no repair is pending */
@@ -205,7 +206,8 @@ void swarm_unseen_claimant(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_silent_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_pause_scene(struct swarm *swarm, uint8_t holder, uint8_t vip);
 void swarm_lasting_fault(struct swarm *swarm, uint8_t holder);
-/* Ends a run that has a preempt_delay: a holder dies, and returns with slow checks [SPEC R53]. */
+/* Ends a run that has a preempt_delay: a holder dies, and returns with slow checks. If one has a
+ * weight, it then fails now and then [SPEC R53]. */
 void swarm_slow_checks(struct swarm *swarm);
 /* Blocks or unblocks every port of the node. Its links keep their carrier. */
 void swarm_cut_off(struct swarm *swarm, uint8_t node, bool is_cut_off);

@@ -16,18 +16,12 @@
 /* A failed check is rerun only after this long, or one glitch would count twice towards `fall`. */
 #define STALE_NS NS_PER_S
 
-/* Does the holder's record show a failed check? `failed_check` is omitted if there is no room. */
-static bool has_failed_check(const struct record *holder)
-{
-    return holder->failed_check != ID_NONE || (holder->flags & RECORD_HEALTHY) == 0;
-}
-
 /* Is the failure local to the holder? Checks are matched by name. A check that this node does not
  * know may still have failed everywhere, because it can have another name here. */
 static bool is_local_failure(const struct core *core, uint8_t vip, uint8_t holder)
 {
     const struct record *record = &core->members[holder].record;
-    if (!has_failed_check(record))
+    if (!members_has_failed_check(core, holder))
         return election_tier(core, vip, holder) != TIER_HEALTHY;
     for (uint8_t check = 0; check < core->config.check_count; check++)
         if (record->failed_check != ID_NONE &&
@@ -102,8 +96,7 @@ static uint64_t find_obstacles(const struct core *core, uint8_t vip)
         return 0;
     uint8_t holder = election_holder(core, vip);
     if (holder == NODE_NONE || holder == self || core->arbiters[vip].elected != holder ||
-        !has_failed_check(&core->members[holder].record) ||
-        !election_prefers(core, vip, self, holder))
+        !members_has_failed_check(core, holder) || !election_prefers(core, vip, self, holder))
         return 0;
     return group_fitness(core, vip).checks.falling;
 }

@@ -244,15 +244,10 @@ static unsigned fall_of(const struct core *core, uint8_t check)
     return effective_state(core, check) == CHECK_UNKNOWN ? 1 : core->config.checks[check].fall;
 }
 
-bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
+static void count_result(struct core *core, uint8_t check, bool passed, bool is_final)
 {
-    ASSERT(check < core->config.check_count);
     struct health *health = &core->health[check];
     enum check_state result = passed ? CHECK_OK : CHECK_FAILED;
-    if (!health_runs(core, check))
-        return false; /* the service may already be stopping, after a planned move */
-    if (is_retried(core, check) && health->state == CHECK_FAILED)
-        return false; /* a reload has made it run, and health_set_retried() has yet to follow */
     health->streak = health_streak(core, check);
     health->heard = core->now;
     if (result == effective_state(core, check)) {
@@ -260,14 +255,29 @@ bool health_result(struct core *core, uint8_t check, bool passed, bool is_final)
         core->retried_checks &= ~BIT(check);
         if (is_trusted(health))
             set_state(core, check, CHECK_OK, REASON_CHECK_OK);
-        return false;
+        return;
     }
-    const bool had_failed = health->state == CHECK_FAILED;
     health->streak++;
     if (passed ? health->streak >= rise_of(core, check)
                : is_final || health->streak >= fall_of(core, check))
         set_state(core, check, result, passed ? REASON_CHECK_OK : REASON_CHECK_FAILED);
-    return had_failed && health->state == CHECK_OK && !is_role(core, check);
+}
+
+enum health_outcome health_result(struct core *core, uint8_t check, bool passed, bool is_final)
+{
+    ASSERT(check < core->config.check_count);
+    const enum check_state former = core->health[check].state;
+    if (!health_runs(core, check))
+        return HEALTH_NONE; /* the service may already be stopping, after a planned move */
+    if (is_retried(core, check) && former == CHECK_FAILED)
+        return HEALTH_NONE; /* a reload has made it run; health_set_retried() has yet to follow */
+    const bool is_steady = passed && health_streak(core, check) == 0;
+    count_result(core, check, passed, is_final);
+    if (core->health[check].state != CHECK_OK || former == CHECK_UNKNOWN || is_role(core, check))
+        return HEALTH_NONE;
+    if (former == CHECK_FAILED)
+        return HEALTH_RECOVERED;
+    return is_steady || core->config.checks[check].weight == 0 ? HEALTH_NONE : HEALTH_UNSTEADY;
 }
 
 uint64_t health_clear_failures(struct core *core, uint64_t vips)

@@ -7,8 +7,15 @@
 void health_reload(struct core *core, const struct core_reload *reload, bool are_trusted);
 /* Has the checker run the check now, once per step. */
 void health_recheck(struct core *core, uint8_t check);
-/* Applies a result. Returns true if the node has thereby recovered from a failure. */
-bool health_result(struct core *core, uint8_t check, bool passed, bool is_final);
+
+/* What a result means for preempt_delay [SPEC R53]. */
+enum health_outcome {
+    HEALTH_NONE,
+    HEALTH_RECOVERED, /* a failed check has become ok */
+    HEALTH_UNSTEADY,  /* a check with a weight stays ok, but this run or the one before failed */
+};
+/* Applies a result. */
+enum health_outcome health_result(struct core *core, uint8_t check, bool passed, bool is_final);
 /* Ends the failures of the holder_only checks of these VIPs, unless the check is running and so can
  * pass by itself. Returns the bitmask of the checks that it has cleared [SPEC R165]. */
 uint64_t health_clear_failures(struct core *core, uint64_t vips);

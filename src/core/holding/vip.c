@@ -10,6 +10,8 @@
 #include "common/array.h"
 #include "common/sole.h"
 #include "core/view.h"
+#include "election/election.h"
+#include "election/group.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
 #include "membership/members.h"
@@ -18,6 +20,31 @@
 void vip_start_delay(struct core *core, uint8_t vip)
 {
     core->arbiters[vip].ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
+}
+
+/* Is the delay running, while another node holds the VIP and has no failed check? Beside any other
+ * holder, an unsteady service may be the better one. */
+static bool may_prolong_delay(const struct core *core, uint8_t vip)
+{
+    const uint8_t holder = election_holder(core, vip);
+    return !mono_reached(core->now, core->arbiters[vip].ready_at) && holder != NODE_NONE &&
+           holder != core->config.self && !members_has_failed_check(core, holder);
+}
+
+/* While spreading, the delays start together. Otherwise this node would take another VIP as its
+ * share, in place of the one that has to wait. */
+void vip_prolong_delays(struct core *core, uint8_t check)
+{
+    uint64_t waiting = 0;
+    uint64_t checked = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (may_prolong_delay(core, vip)) {
+            waiting |= BIT(vip);
+            checked |= (group_checks(core, vip) & BIT(check)) != 0 ? BIT(vip) : 0;
+        }
+    }
+    EACH_BIT (vip, checked != 0 && core->spread.is_active ? waiting : checked)
+        vip_start_delay(core, vip);
 }
 
 static void init(struct core *core, uint8_t vip)

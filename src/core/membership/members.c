@@ -138,6 +138,13 @@ bool members_has_crashed(const struct core *core, uint8_t node)
     return core->members[node].record.seq == RECORD_SEQ_WILL;
 }
 
+/* `failed_check` alone is not enough, because a full record omits it. */
+bool members_has_failed_check(const struct core *core, uint8_t node)
+{
+    const struct record *record = &core->members[node].record;
+    return record->failed_check != ID_NONE || (record->flags & RECORD_HEALTHY) == 0;
+}
+
 enum protocol members_protocol(const struct core *core, uint8_t node)
 {
     return node == core->config.self ? PROTOCOL_CURRENT

@@ -30,6 +30,8 @@ uint64_t members_live(const struct core *core);
 /* Returns why `node` has lost the VIP, or REASON_NONE unless it is dead, cut off or has left. */
 enum reason members_why_holder_is_gone(const struct core *core, uint8_t vip, uint8_t node);
 bool members_has_crashed(const struct core *core, uint8_t node);
+/* Does the peer's record show a failed check? */
+bool members_has_failed_check(const struct core *core, uint8_t node);
 /* Returns the node's protocol level, which is PROTOCOL_FIRST until its first record [SPEC D9]. */
 enum protocol members_protocol(const struct core *core, uint8_t node);
 bool members_can(const struct core *core, uint8_t node, enum capability capability);

@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: MIT
+"""A node retries an address that another program has, and status does not call that flapping."""
+import pytest
+
+from lab import timing
+from lab.cluster import VIP
+
+ADDRESS = f"{VIP}/16 dev eth0"
+# So many failures in quick succession count as flapping.
+FLAPPING = 3
+
+
+def wait_faults(cluster, name, count):
+    cluster.wait_until(lambda: cluster[name].log_text().count("claiming -> fault") >= count,
+                       f"{name} has failed {count} times", seconds=60)
+
+
+@timing.sensitive()
+@pytest.mark.two_holders("another program adds the address before it deletes the former copy")
+def test_a_vip_that_another_program_moves_before_any_node_has_held_it_is_not_flapping(make_cluster):
+    """keepalived does that in a migration. n1 tries again after each move, and fails."""
+    cluster = make_cluster(2)
+    master, backup = (cluster.net.hosts[name].ns for name in ("n1", "n2"))
+    master.ip(f"address add {ADDRESS}")
+    cluster.start()
+    wait_faults(cluster, "n1", 1)
+    for move in range(1, 2 * FLAPPING):
+        backup.ip(f"address add {ADDRESS}")
+        master.ip(f"address del {ADDRESS}")
+        master, backup = backup, master
+        wait_faults(cluster, "n1", 1 + move)
+    assert not cluster["n1"].vip()["flapping"]
+
+
+@timing.sensitive()
+@pytest.mark.two_holders("another program adds the address on the standby")
+def test_a_vip_that_had_a_holder_is_not_flapping_while_a_node_retries_its_hosts_copy(make_cluster):
+    """n2 tries again after 10 s and after 30 s, and leaves the fault state each time."""
+    cluster = make_cluster(2).start()
+    cluster.settle("n1")
+    cluster.net.hosts["n2"].ns.ip(f"address add {ADDRESS}")
+    cluster["n1"].stop_cleanly()
+    wait_faults(cluster, "n2", FLAPPING)
+    assert not cluster["n2"].vip()["flapping"]

@@ -212,6 +212,15 @@ class Patience(Conversions):
         self.assertEqual(self.counts(script("weight 2, rise 2") + master(TRACK + "advert_int 5")),
                          ["2 2"])
 
+    def test_a_raised_fall_warns_of_a_crash_loop_only_if_keepalived_had_a_rise_above_1(self):
+        for rise, vip, counts, warns in ((2, master, "2 2", True), (1, master, "1 3", False),
+                                         (1, web, "2 3", False)):
+            with self.subTest(f"rise {rise}, {vip.__name__}"):
+                text = script(f"weight 2, rise {rise}") + vip(TRACK)
+                said = self.convert(0, text).replace("\n    # ", " ")
+                self.assertEqual(self.counts(text), [counts])
+                self.assertEqual("lower it if the service may fail and recover" in said, warns)
+
     def test_a_process_keeps_its_own_delays(self):
         for lines, inside, wanted in (("", "", "1 3"), ("terminate_delay 4", "", "1 7"),
                                       ("fork_delay 1", "", "2 2"), ("delay 2", "", "3 3"),

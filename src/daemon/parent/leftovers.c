@@ -23,8 +23,9 @@ static const char *why_keepalived_may_serve(void)
     return result > 0 ? "keepalived or another VRRP daemon is running on this host" : NULL;
 }
 
-/* One address that stays blocks the whole VIP. The others must then stay too, because they still
- * serve clients, and no node would add them again. */
+/* Returns true if every leftover may be deleted. If one leftover has to stay, no node can hold its
+ * VIP. Deleting the VIP's other leftovers would then cut off their clients, because no node would
+ * add those addresses again. */
 static bool may_delete_all(const struct conf *conf, const struct host *host)
 {
     const char *why_all = why_keepalived_may_serve();

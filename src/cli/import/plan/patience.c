@@ -50,8 +50,9 @@ static int count_runs(const struct plan_check *check, const struct timers *timer
     const int64_t span_ms = timers->patience_ms + (check->is_script ? 0 : check->interval_ms - 1);
     const int64_t runs = span_ms / check->interval_ms - (runs_to_undo - 1);
 
-    /* With a rise above 1, keepalived stayed failed through the single successes of a crash loop.
-     * Here each of them restarts the count, so a much higher fall would never be reached. */
+    /* Add at most one run if keepalived needed several to restore the state. With a rise above 1,
+     * its check stayed failed when a service in a crash loop passed a single run. Each such run
+     * restarts vipgossip's count of failures, which would never reach a much higher fall. */
     return (int)value_clamp(runs, 0, runs_to_undo > 1 ? 1 : CHECK_COUNT_MAX);
 }
 
@@ -87,7 +88,8 @@ static bool runs_on_standby(const struct plan *plan, const struct plan_check *ch
 static int count_successes(const struct plan *plan, const struct plan_check *check,
                            const struct timers *timers)
 {
-    /* With a positive weight, it is a success that lowers the holder's priority. */
+    /* A check with a positive weight raises the priority while it fails. Its recovery lowers the
+     * holder's priority and can move the VIP, so the recovery has to wait as a failure does. */
     if (check->weight > 0)
         return count_runs(check, timers, check->fall);
     /* After a failure on all nodes, a standby may see the recovery first. Its second run gives the

@@ -67,9 +67,9 @@ struct plan_check {
     int64_t timeout_ms; /* 0: default */
     int rise;
     int fall;
-    int added_rise; /* the parts of `rise` and `fall` that stand for keepalived's patience */
-    int added_fall;
-    int weight; /* 0: none */
+    int added_rise; /* the runs that patience_add() has added to `rise` */
+    int added_fall; /* the runs that patience_add() has added to `fall` */
+    int weight;     /* 0: none */
     bool rises_at_start;
     bool accepts_any_status;
     bool is_insecure;

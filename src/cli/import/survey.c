@@ -7,6 +7,7 @@
 #include "keepalived/model.h"
 #include "keepalived/timers.h"
 
+#include "common/span.h"
 #include "servers/running.h"
 
 #include <stdio.h>
@@ -38,8 +39,8 @@ static void add_instance(struct survey *survey, const struct host *host,
     if (!is_advertised && !is_excluded)
         return;
     survey->may_hold_vip = true;
-    survey->advert_ms = value_max(survey->advert_ms, timers.advert_ms);
-    survey->master_down_ms = value_max(survey->master_down_ms, timers.master_down_ms);
+    survey->advert_ms = span_max_ms(survey->advert_ms, timers.advert_ms);
+    survey->master_down_ms = span_max_ms(survey->master_down_ms, timers.master_down_ms);
 }
 
 static void add_host(struct survey *survey, const struct host *host, const struct conf *conf)

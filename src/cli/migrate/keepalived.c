@@ -4,6 +4,7 @@
 #include "ties.h"
 
 #include "common/clock.h"
+#include "common/span.h"
 #include "import/balancing.h"
 #include "import/survey.h"
 #include "servers/running.h"
@@ -103,16 +104,11 @@ bool keepalived_only_balances(const struct conf *conf)
 
 /* --- timers --- */
 
-static int64_t longer(int64_t a_ms, int64_t b_ms)
-{
-    return a_ms > b_ms ? a_ms : b_ms;
-}
-
 /* Stands in for a configuration that cannot be read, or that is meant for other addresses. Import
  * has converted an advert_int of more than a second to `interval`. */
 static struct survey guess_survey(const struct conf *conf)
 {
-    const int64_t advert_ms = longer((int64_t)(conf->interval_ns / NS_PER_MS), SECOND_MS);
+    const int64_t advert_ms = span_max_ms((int64_t)(conf->interval_ns / NS_PER_MS), SECOND_MS);
 
     return (struct survey){.advert_ms = advert_ms, .master_down_ms = DEFAULT_ADVERTS * advert_ms};
 }
@@ -124,10 +120,11 @@ struct keepalived_timers keepalived_read_timers(const struct conf *conf)
     const int64_t uptime_ms = clock_now_ms();
 
     return (struct keepalived_timers){
-        .advert_ms = longer(survey.advert_ms, SECOND_MS),
-        .master_down_ms = longer(survey.master_down_ms, SECOND_MS),
-        .start_delay_ms = longer(survey.startup_delay_ms, survey.delay_after_boot_ms - uptime_ms),
-        .boot_delay_ms = longer(survey.startup_delay_ms, survey.delay_after_boot_ms),
+        .advert_ms = span_max_ms(survey.advert_ms, SECOND_MS),
+        .master_down_ms = span_max_ms(survey.master_down_ms, SECOND_MS),
+        .start_delay_ms =
+            span_max_ms(survey.startup_delay_ms, survey.delay_after_boot_ms - uptime_ms),
+        .boot_delay_ms = span_max_ms(survey.startup_delay_ms, survey.delay_after_boot_ms),
     };
 }
 

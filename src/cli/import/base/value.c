@@ -35,11 +35,6 @@ const char *value_base_name(const char *path)
     return slash != NULL ? slash + 1 : path;
 }
 
-int64_t value_max(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 int64_t value_clamp(int64_t value, int64_t min, int64_t max)
 {
     return value < min ? min : value > max ? max : value;

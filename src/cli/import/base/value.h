@@ -17,7 +17,6 @@ bool value_is_among(const char *const *texts, unsigned count, const char *text);
 /* Returns the last component of a path. */
 const char *value_base_name(const char *path);
 
-int64_t value_max(int64_t a, int64_t b);
 int64_t value_clamp(int64_t value, int64_t min, int64_t max);
 
 /* Returns true if `text` has a template placeholder: ${NAME}, {{ name }} or %NAME%. */

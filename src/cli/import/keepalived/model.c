@@ -2,6 +2,7 @@
 #include "keepalived/model.h"
 
 #include "common/array.h"
+#include "common/span.h"
 #include "conf/image.h"
 
 #include <string.h>
@@ -225,7 +226,7 @@ static void read_longest(struct arena *arena, const struct statement *section, c
 {
     for (const struct statement *one = section->child; one != NULL; one = one->next)
         if (strcmp(one->words[0], keyword) == 0)
-            *longest_ms = value_max(*longest_ms, value_ms(arena, tree_word(one, 1), 0));
+            *longest_ms = span_max_ms(*longest_ms, value_ms(arena, tree_word(one, 1), 0));
 }
 
 static void read_global_timers(struct arena *arena, const struct statement *section,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "keepalived/timers.h"
 
+#include "common/span.h"
+
 #define DOWN_ADVERTS_DEFAULT 3 /* [RFC 5798 6.1] */
 #define SECOND_MS            1000
 #define ADVERT_MIN_MS        10 /* also the unit of VRRPv3's adverts */
@@ -41,7 +43,7 @@ static int64_t compute_return_ms(const struct instance *instance, const struct t
     const int64_t down_ms = timers->master_down_ms;
 
     if (instance->delay_includes_wait)
-        return value_max(timers->preempt_delay_ms, down_ms);
+        return span_max_ms(timers->preempt_delay_ms, down_ms);
     return (timers->preempt_delay_ms + advert_ms - 1) / advert_ms * advert_ms + down_ms;
 }
 

@@ -23,6 +23,12 @@ static inline uint64_t span_max(uint64_t a, uint64_t b)
     return a > b ? a : b;
 }
 
+/* The same for milliseconds, which are signed. */
+static inline int64_t span_max_ms(int64_t a_ms, int64_t b_ms)
+{
+    return a_ms > b_ms ? a_ms : b_ms;
+}
+
 static inline uint64_t span_min(uint64_t a, uint64_t b)
 {
     return a < b ? a : b;

@@ -120,16 +120,6 @@ class Files(unittest.TestCase):
         multicast = PLAIN.replace("state", "use_vmac 01:00:5e:00:00:01\nstate")
         self.assertIn("vipgossipd would reject the result", self.read(multicast.encode(), 2))
 
-    def test_a_startup_delay_gets_its_equivalent(self):
-        def notes(line, code):
-            self.read(f"global_defs {{\n{line}\n}}\n{PLAIN}".encode(), code)
-            return run("f.conf", cwd=self.directory).stderr.decode()
-
-        self.assertRegex(notes("vrrp_startup_delay 5.5", 1),
-                         "migrate prepare.*UPGRADE.md.*: ExecStart=/bin/sleep 5.5\n")
-        self.assertIn(": ExecStart=/bin/sleep 120\n", notes("vrrp_delay_after_boot 120", 1))
-        self.assertEqual(notes("vrrp_startup_delay 0", 0), "")
-
     def test_addresses_on_more_than_32_interfaces_are_refused(self):
         def router(count):
             return "".join(f"vrrp_instance v{n} {{\ninterface lan.{n}\nvirtual_router_id {n}\n"

@@ -14,12 +14,68 @@ def web(inside=""):
     return instance("10.1.0.9", inside=inside)
 
 
-class Preemption(Conversions):
+class Delays(Conversions):
     def assert_delays(self, code, *cases):
         for text, wanted in cases:
             with self.subTest(text):
                 self.assertEqual(delays_of(self.convert(code, text)), wanted.split())
 
+
+class StartupDelay(Delays):
+    TOP = (defaults("vrrp_startup_delay 30\nscript_user nobody")
+           + 'vrrp_script c {\nscript "killall -0 haproxy"\n}\n')
+    WEIGHTED = "track_script { c weight 2 }\n"
+    SECOND = instance("10.1.0.10", number=52)
+
+    def test_it_is_added_for_a_vip_without_a_weighted_check(self):
+        self.assert_delays(
+            1, (defaults("vrrp_startup_delay 5.5") + web("preempt_delay 2"), "11500ms"),
+            (defaults("vrrp_delay_after_boot 30\nvrrp_startup_delay 5") + web(), "34s"),
+            (defaults("vrrp_startup_delay 4000") + web(), "3600s"),
+            (self.TOP + web("track_script { c }"), "34s"),
+            (self.TOP + web("nopreempt"), "never"))
+
+    def test_it_is_left_out_for_a_vip_or_a_group_with_a_weighted_check(self):
+        both = self.TOP + web(self.WEIGHTED) + self.SECOND
+        group = "vrrp_sync_group g {\ngroup { v51eth0 v52eth0 }\n%s\n}\n"
+        self.assert_delays(
+            1, (self.TOP + web("track_interface { eth1 weight -10 }"), "4s"), (both, "4s 34s"),
+            (both + group % "sync_group_tracking_weight", "4s 4s"),
+            (both + group % "", "34s 34s"))  # keepalived then ignores the weight
+
+    def test_a_weight_that_is_to_be_deleted_does_not_count(self):
+        stopper = self.TOP.replace("killall -0 haproxy", "systemctl stop keepalived")
+        said = self.convert(1, stopper + web(self.WEIGHTED))
+        self.assertIn("Delete this check's weight", said)
+        self.assertEqual(delays_of(said), ["34s"])
+
+    def test_a_shared_result_has_the_delay_of_the_preferred_node(self):
+        said = self.convert(1, self.TOP + web("priority 150"), web("priority 100"))
+        self.assertEqual(delays_of(said), ["34s"])
+
+    def test_the_note_says_where_the_delay_has_gone(self):
+        added = "vrrp_startup_delay: added to the preempt_delay"
+        slept = "'When a host boots' in docs/KEEPALIVED.md, with: ExecStart=/bin/sleep 30\n"
+        for text, wanted in ((web(), [added]), (web(self.WEIGHTED), [slept]),
+                             (web(self.WEIGHTED) + self.SECOND, [added, slept]),
+                             (web("nopreempt"), ["no VIP preempts"])):
+            said = self.convert(1, self.TOP + text)
+            self.assertEqual([one for one in (added, slept, "no VIP preempts") if one in said],
+                             wanted)
+        self.assertIn("no fixed time", self.convert(1, defaults("vrrp_startup_delay x") + web()))
+        self.convert(0, defaults("vrrp_startup_delay 0") + web())
+
+    def test_a_notify_script_that_loses_the_time_is_reported(self):
+        for inside, is_reported in ((self.WEIGHTED + "notify /bin/true", True),
+                                    (self.WEIGHTED + "notify_backup /bin/true", True),
+                                    (self.WEIGHTED + "notify_master /bin/true", False),
+                                    (self.WEIGHTED, False), ("notify /bin/true", False)):
+            with self.subTest(inside):
+                said = self.convert(1, self.TOP + web(inside))
+                self.assertEqual("The script no longer has that time" in said, is_reported)
+
+
+class Preemption(Delays):
     def test_every_vip_that_preempts_keeps_the_wait(self):
         for inside in ("", "notify_backup /bin/true", "state MASTER", "priority 255",
                        "state MASTER\nnopreempt", "priority 255\nstate BACKUP\nnopreempt"):
@@ -83,12 +139,6 @@ class Preemption(Conversions):
         for inside in ("advert_int 8", "preempt_delay 1800"):
             self.convert(0, defaults("script_user nobody")
                          + web(f'{inside}\nnotify_backup "/bin/sleep 10"'))
-
-    def test_a_startup_delay_is_not_added(self):
-        self.assert_delays(
-            1, (defaults("vrrp_startup_delay 5.5") + web("preempt_delay 2"), "6s"),
-            (defaults("vrrp_delay_after_boot 30\nvrrp_startup_delay 5") + web(), "4s"),
-            (defaults("vrrp_startup_delay 5") + web("nopreempt"), "never"))
 
     def test_a_sync_group_waits_for_its_slowest_instance(self):
         self.assert_delays(0, ("vrrp_sync_group g {\ngroup { v51eth0 v52eth0 }\n}\n"

@@ -5,17 +5,20 @@
  * then wait for vipgossipd. The oneshot unit is inactive after the boot, so it orders no stop. Only
  * multi-user.target starts it, so it delays no restart of vipgossipd either.
  *
- * The unit also sleeps for keepalived's startup delay. That needs no TimeoutStartSec=, because
+ * Import leaves keepalived's startup delay out of the preempt_delay of a VIP with a weighted check.
+ * If there is such a VIP, the unit sleeps for that time. That needs no TimeoutStartSec=, because
  * systemd limits neither the start of a oneshot unit nor the time that vipgossipd's job is queued.
  * An operator may stop the unit to end the wait, so SIGTERM counts as success.
  *
- * docs/UPGRADE.md has the same unit for a stock host, to paste.
+ * docs/KEEPALIVED.md has the same unit for a stock host, to paste.
  */
 #include "boot_order.h"
 
 #include "keepalived.h"
 #include "unit_file.h"
 
+#include "common/span.h"
+#include "conf/query.h"
 #include "shared/duration.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
@@ -194,6 +197,28 @@ static bool write_unit(struct order *order, FILE *out, FILE *err)
     return ret;
 }
 
+static bool has_weighted_check(const struct conf *conf)
+{
+    for (unsigned i = 0; i < conf->check_count; i++)
+        if (conf->checks[i].weight != 0 && conf_check_vips(conf, &conf->checks[i]) != 0)
+            return true;
+    return false;
+}
+
+/* The configuration may have been edited, or written by another release's import. */
+static void warn_of_short_delays(const struct conf *conf, int64_t startup_ms, FILE *err)
+{
+    for (const struct conf_vip *vip = conf->vips; vip < conf->vips + conf->vip_count; vip++)
+        if (vip->pool == 0 && vip->preempt &&
+            (int64_t)(vip->preempt_delay_ns / NS_PER_MS) < startup_ms)
+            cli_error(err,
+                      "warning: the preempt_delay of VIP %s does not cover keepalived's startup "
+                      "delay of %s, so a booting host may take the VIP too soon.\n"
+                      "Add that time to the VIP's preempt_delay, and run 'systemctl reload "
+                      "vipgossipd'.",
+                      vip->name, duration_from_ms(startup_ms).text);
+}
+
 bool boot_order_exists(void)
 {
     return unit_file_exists(&file);
@@ -203,15 +228,19 @@ bool boot_order_keep(const struct migration *self)
 {
     if (boot_order_exists())
         return true;
+    const int64_t startup_ms = keepalived_read_timers(&self->conf).boot_delay_ms;
+    const bool sleeps = has_weighted_check(&self->conf);
     struct order order = {.keepalived = unit_show(self->keepalived),
                           .daemon = unit_show(UNIT_DAEMON),
-                          .delay_ms = keepalived_read_timers(&self->conf).boot_delay_ms};
+                          .delay_ms = sleeps ? startup_ms : 0};
     const bool ret = write_unit(&order, self->out, self->err);
 
+    if (!sleeps)
+        warn_of_short_delays(&self->conf, startup_ms, self->err);
     if (!unit_has(&order.keepalived, "LoadState", "loaded"))
         (void)fputs("keepalived's unit is missing or masked, so vipgossipd cannot wait at boot for "
-                    "the same units.\nTo write that order yourself, see '1.6.4 to 1.6.5' in "
-                    "docs/UPGRADE.md.\n",
+                    "the same units.\nTo write that order yourself, see 'When a host boots' in "
+                    "docs/KEEPALIVED.md.\n",
                     self->out);
     unit_free(order.keepalived);
     unit_free(order.daemon);

@@ -13,7 +13,6 @@ enum handling {
     CONVERTED, /* another module converts or reports it, or it has no effect on behaviour */
     INFO,      /* gets a NOTE_INFO */
     REVIEW,    /* gets a NOTE_REVIEW */
-    DELAY,     /* the same, followed by the unit's line for a delay of that many seconds */
 };
 
 #define UNKNOWN_SHOWN_MAX 3 /* avoids a flood of notes if the wrong file is passed */
@@ -41,11 +40,6 @@ struct keyword {
 #define WHY_HOST_SETTING                                                                      \
     "not converted. Move it to the network configuration of the host. keepalived removes it " \
     "when it stops, so apply that configuration as soon as 'prepare' or 'finish' has stopped it."
-#define WHY_START_DELAY                                                                        \
-    "not part of the result. 'vipgossip migrate prepare' makes vipgossipd wait that long at "  \
-    "boot. A container has no boot order, so there add that time to preempt_delay. On a host " \
-    "that does not use migrate, add the unit from '1.6.4 to 1.6.5' in "                        \
-    "docs/UPGRADE.md, with:"
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */
 static const struct keyword sections[] = {
@@ -106,8 +100,8 @@ static const struct keyword globals[] = {
     {"vrrp_gna_interval", INFO, WHY_GARP},
     {"vrrp_min_garp", INFO, WHY_GARP},
     {"vrrp_garp_extra_if", INFO, WHY_GARP_REFRESH},
-    {"vrrp_startup_delay", DELAY, WHY_START_DELAY},
-    {"vrrp_delay_after_boot", DELAY, WHY_START_DELAY},
+    {"vrrp_startup_delay", CONVERTED, NULL},
+    {"vrrp_delay_after_boot", CONVERTED, NULL},
     {"vrrp_mcast_group4", INFO, WHY_VRRP},
     {"vrrp_mcast_group6", INFO, WHY_VRRP},
     {"vrrp_down_timer_adverts", CONVERTED, NULL},
@@ -254,14 +248,6 @@ static const struct keyword *table_of(const char *section)
     return NULL;
 }
 
-static void note_delay(struct notes *notes, const struct note *what, const struct keyword *keyword,
-                       const char *seconds)
-{
-    if (value_ms(notes->arena, seconds, -1) != 0)
-        note_add(notes, what, "%s: %s ExecStart=/bin/sleep %.32s", keyword->name, keyword->reason,
-                 seconds);
-}
-
 static void note_keyword(struct notes *notes, const struct statement *statement,
                          const struct keyword *keyword, const void *subject)
 {
@@ -274,8 +260,6 @@ static void note_keyword(struct notes *notes, const struct statement *statement,
     if (keyword == NULL)
         note_add(notes, &what, "%.80s: skipped, because it is not a known keyword in this section.",
                  statement->text);
-    else if (keyword->handling == DELAY)
-        note_delay(notes, &what, keyword, tree_word(statement, 1));
     else if (keyword->handling != CONVERTED)
         note_add(notes, &what, "%.80s: %s", keyword->name, keyword->reason);
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "plan/plan.h"
 
+#include "common/span.h"
+
 #include <ctype.h>
 #include <string.h>
 
@@ -143,6 +145,9 @@ struct globals plan_globals(const struct plan *plan, unsigned node)
         if (host->globals.version != 0)
             ret.version = host->globals.version;
         ret.is_strict |= host->globals.is_strict;
+        ret.startup_delay_ms = span_max_ms(ret.startup_delay_ms, host->globals.startup_delay_ms);
+        ret.delay_after_boot_ms =
+            span_max_ms(ret.delay_after_boot_ms, host->globals.delay_after_boot_ms);
     }
     return ret;
 }

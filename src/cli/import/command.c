@@ -4,6 +4,7 @@
  *
  * ./: the command
  *   command           reads the files, runs the steps, verifies the result and prints it
+ *   own_file          the file to convert if the command names none
  *   result_notes      notes that follow from the loaded result
  *   survey            what this host's keepalived is configured to do, for doctor and migrate
  *
@@ -53,12 +54,12 @@
  */
 #include "import/command.h"
 
-#include "base/default_file.h"
 #include "container/container_file.h"
 #include "container/container_hosts.h"
 #include "import/survey.h"
 #include "keepalived/expand.h"
 #include "keepalived/keyword.h"
+#include "own_file.h"
 #include "plan/advice.h"
 #include "plan/plan.h"
 #include "plan/plan_balancer.h"
@@ -82,9 +83,16 @@
 /* The files named on the command line. */
 struct reading {
     struct plan *plan;
+    const struct own_file *own; /* not NULL: the command named no file, and reads this one */
     const char *names[HOSTS_MAX];
     size_t count;
 };
+
+/* Returns true if the file is one of this host's keepalived. */
+static bool is_local(const struct reading *reading, const char *file)
+{
+    return reading->own != NULL || local_is_keepalived_path(file);
+}
 
 static void note_braces(struct plan *plan, const struct tree *tree)
 {
@@ -105,7 +113,7 @@ static void host_add(const struct reading *reading, const char *file, const char
     expand_init(&expand, plan->notes, id);
     expand.given = reading->names;
     expand.given_count = reading->count;
-    expand.is_local = local_is_keepalived_path(file);
+    expand.is_local = is_local(reading, file);
     expand.has_no_lines = is_container;
     expand_read(&expand, file, text);
     if (expand.is_too_long)
@@ -135,8 +143,11 @@ static void read_configuration(const struct reading *reading, const char *file, 
     struct notes unused = {.arena = reading->plan->arena};
     struct expand expand;
 
-    if (local_is_keepalived_path(file)) {
-        host_add(reading, file, text, local_name(unused.arena), false);
+    if (is_local(reading, file)) {
+        char id[NAME_MAX];
+
+        survey_find_id("", reading->own != NULL ? reading->own->pid : 0, id);
+        host_add(reading, file, text, arena_text(unused.arena, id, strlen(id)), false);
         return;
     }
     expand_init(&expand, &unused, "");
@@ -219,16 +230,15 @@ static const char *read_file(const struct reading *reading, const struct import_
 }
 
 /* Fills plan->hosts. Returns false, after a message to `err`, if a file cannot be read. */
-static bool hosts_read(struct plan *plan, const struct import_file *files, size_t count, FILE *err)
+static bool hosts_read(struct reading *reading, const struct import_file *files, size_t count,
+                       FILE *err)
 {
-    struct reading reading = {.plan = plan};
-
     for (size_t i = 0; i < count && i < HOSTS_MAX; i++)
-        reading.names[reading.count++] = files[i].name;
-    for (size_t i = 0; i < reading.count; i++) {
-        if (value_is_among(reading.names, (unsigned)i, reading.names[i]))
+        reading->names[reading->count++] = files[i].name;
+    for (size_t i = 0; i < reading->count; i++) {
+        if (value_is_among(reading->names, (unsigned)i, reading->names[i]))
             continue;
-        const char *error = read_file(&reading, &files[i]);
+        const char *error = read_file(reading, &files[i]);
         if (error != NULL)
             return CLI_FAIL(false, err, "%s: %s", files[i].name, error);
     }
@@ -379,7 +389,8 @@ static enum import_result finish(struct plan *plan, FILE *out, FILE *err)
     return CLI_FAIL(IMPORT_FAILED, err, "nothing was converted: %s", failure);
 }
 
-enum import_result import_files(const struct import_file *files, size_t count, FILE *out, FILE *err)
+static enum import_result convert(const struct import_file *files, size_t count,
+                                  const struct own_file *own, const struct cli_streams *streams)
 {
     struct arena arena = {0};
     struct notes notes = {.arena = &arena};
@@ -387,44 +398,44 @@ enum import_result import_files(const struct import_file *files, size_t count, F
     enum import_result ret = IMPORT_FAILED;
 
     if (plan == NULL)
-        return CLI_FAIL(ret, err, "out of memory");
+        return CLI_FAIL(ret, streams->err, "out of memory");
     plan->arena = &arena;
     plan->notes = &notes;
-    if (hosts_read(plan, files, count, err)) {
+    if (hosts_read(&(struct reading){.plan = plan, .own = own}, files, count, streams->err)) {
         make_plan(plan);
-        ret = finish(plan, out, err);
+        ret = finish(plan, streams->out, streams->err);
     }
     arena_clear(&arena);
     free(plan);
     return ret;
 }
 
-/* Finds the file to convert if the command names none. */
-static void find_own_file(FILE *err, char ret[static PATH_MAX])
+enum import_result import_files(const struct import_file *files, size_t count, FILE *out, FILE *err)
 {
-    survey_find_file("", 0, ret);
-    const char *other = default_file_find_other(ret);
+    return convert(files, count, NULL, &(struct cli_streams){.out = out, .err = err});
+}
 
-    if (other != NULL)
-        (void)fprintf(err,
-                      "vipgossip: converting %s, which this keepalived reads by default.\n"
-                      "If it runs with '-f %s', pass that file instead.\n",
-                      ret, other);
+static enum import_result import_own_file(const struct cli_streams *streams)
+{
+    struct own_file own;
+
+    if (!own_file_find(streams->err, &own))
+        return IMPORT_FAILED;
+    return convert(&(struct import_file){.name = own.path}, 1, &own, streams);
 }
 
 int import_command(const struct invocation *invocation)
 {
-    char own[PATH_MAX] = "";
-    struct import_file files[OPERANDS_MAX] = {{.name = own}};
-    const size_t count = invocation->operand_count > 0 ? invocation->operand_count : 1;
+    const struct cli_streams *streams = &invocation->streams;
+    struct import_file files[OPERANDS_MAX] = {0};
 
     if (invocation->operand_count == 0)
-        find_own_file(invocation->streams.err, own);
+        return (int)import_own_file(streams);
     for (size_t i = 0; i < invocation->operand_count; i++) {
         const char *name = invocation->operands[i];
 
         files[i].name = name;
-        files[i].stream = strcmp(name, "-") == 0 ? invocation->streams.in : NULL;
+        files[i].stream = strcmp(name, "-") == 0 ? streams->in : NULL;
     }
-    return (int)import_files(files, count, invocation->streams.out, invocation->streams.err);
+    return (int)import_files(files, invocation->operand_count, streams->out, streams->err);
 }

@@ -2,6 +2,7 @@
 #include "import/survey.h"
 
 #include "base/default_file.h"
+#include "base/input.h"
 #include "base/local_host.h"
 #include "keepalived/expand.h"
 #include "keepalived/model.h"
@@ -9,6 +10,7 @@
 
 #include "common/span.h"
 #include "servers/running.h"
+#include "text/textfile.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -24,6 +26,7 @@ static bool add_members(struct survey *survey, const struct member *members,
         const bool is_vip = one->is_address && conf_has_vip_address(conf, &one->value.ip);
 
         survey->has_vip |= is_vip;
+        survey->has_others |= one->is_address && !is_vip;
         ret |= is_vip || !one->is_address;
     }
     return ret;
@@ -75,15 +78,22 @@ static void add_file(struct survey *survey, struct arena *arena, const char *pat
     survey->may_hold_vip |= note_exists(&notes, NOTE_REVIEW) || expand.is_too_long;
 }
 
-/* Returns the name that selects the @ID lines. */
-static const char *find_id(struct arena *arena, const char *root, long pid)
+void survey_find_id(const char *root, long pid, char ret[static NAME_MAX])
 {
     static const struct running_option config_id = {"-i", "--config-id"};
-    char id[NAME_MAX];
+    struct arena arena = {0};
 
-    if (pid != 0 && running_find_option(root, pid, &config_id, id, sizeof(id)))
-        return arena_text(arena, id, strlen(id));
-    return local_name(arena);
+    if (pid == 0 || !running_find_option(root, pid, &config_id, ret, NAME_MAX))
+        (void)snprintf(ret, NAME_MAX, "%s", local_name(&arena));
+    arena_clear(&arena);
+}
+
+bool survey_runs_vrrp(const char *root, long pid)
+{
+    static const struct running_option only_check = {"-C", "--check"};
+    static const struct running_option vrrp = {"-P", "--vrrp"};
+
+    return !running_has_flag(root, pid, &only_check) || running_has_flag(root, pid, &vrrp);
 }
 
 /* Returns the directory that the process sees as /, which differs in a container. */
@@ -94,19 +104,43 @@ static const char *find_own_root(struct arena *arena, const char *root, long pid
     return pid != 0 && access(arena_format(arena, "%s%s/", root, own), X_OK) == 0 ? own : "";
 }
 
+/* Returns the program of the process. Only its owner may follow the link to it, but anyone may read
+ * the name that it was started with. */
+static const char *find_program(struct arena *arena, const char *root, long pid)
+{
+    const char *link = arena_format(arena, "%s/proc/%ld/exe", root, pid);
+    char name[PATH_MAX];
+
+    if (access(link, R_OK) == 0)
+        return link;
+    (void)textfile_read(arena_format(arena, "%s/proc/%ld/cmdline", root, pid), 0, name,
+                        sizeof(name));
+    return name[0] == '/' ? arena_format(arena, "%s%s", root, name) : NULL;
+}
+
+static bool is_same_file(struct arena *arena, const char *root, const char *a, const char *b)
+{
+    const char *other = arena_format(arena, "%s%s", root, b);
+
+    return include_is_same(arena_format(arena, "%s%s", root, a), &other, 1);
+}
+
 void survey_find_file(const char *root, long pid, char ret[static PATH_MAX])
 {
     static const struct running_option use_file = {"-f", "--use-file"};
     struct arena arena = {0};
     char file[PATH_MAX];
     const char *base = find_own_root(&arena, root, pid);
-    const char *program = pid != 0 ? arena_format(&arena, "%s/proc/%ld/exe", root, pid) : NULL;
 
     if (pid == 0 || !running_find_option(root, pid, &use_file, file, sizeof(file)))
-        default_file_find(arena_format(&arena, "%s%s", root, base), program, file);
+        default_file_find(arena_format(&arena, "%s%s", root, base),
+                          pid != 0 ? find_program(&arena, root, pid) : NULL, file);
     if (file[0] != '/')
         base = arena_format(&arena, "/proc/%ld/cwd/", pid);
-    (void)snprintf(ret, PATH_MAX, "%s", arena_format(&arena, "%s%s", base, file));
+    const char *seen = arena_format(&arena, "%s%s", base, file);
+
+    (void)snprintf(ret, PATH_MAX, "%s",
+                   file[0] == '/' && is_same_file(&arena, root, seen, file) ? file : seen);
     arena_clear(&arena);
 }
 
@@ -115,10 +149,11 @@ struct survey survey_keepalived(const char *root, long pid, const struct conf *c
     struct arena arena = {0};
     struct survey ret = {0};
     char file[PATH_MAX];
+    char id[NAME_MAX];
 
     survey_find_file(root, pid, file);
-    add_file(&ret, &arena, arena_format(&arena, "%s%s", root, file), find_id(&arena, root, pid),
-             conf);
+    survey_find_id(root, pid, id);
+    add_file(&ret, &arena, arena_format(&arena, "%s%s", root, file), id, conf);
     ret.may_hold_vip |= arena.is_full;
     arena_clear(&arena);
     return ret;

@@ -32,14 +32,6 @@ struct processes {
     long certain; /* the lowest pid that certainly runs VRRP for one of them, or 0 */
 };
 
-static bool runs_vrrp(long pid)
-{
-    static const struct running_option only_check = {"-C", "--check"};
-    static const struct running_option vrrp = {"-P", "--vrrp"};
-
-    return !running_has_flag("", pid, &only_check) || running_has_flag("", pid, &vrrp);
-}
-
 static void add_process(void *arg, long pid, const char *name)
 {
     struct processes *all = arg;
@@ -50,7 +42,7 @@ static void add_process(void *arg, long pid, const char *name)
     all->balances |= survey.balances;
     if (survey.may_hold_vip && (all->manager == 0 || pid < all->manager))
         all->manager = pid;
-    if (survey.has_vip && runs_vrrp(pid) && (all->certain == 0 || pid < all->certain))
+    if (survey.has_vip && survey_runs_vrrp("", pid) && (all->certain == 0 || pid < all->certain))
         all->certain = pid;
 }
 
@@ -207,6 +199,57 @@ static bool accept_outsider(long pid, const char *name, FILE *err)
                     pid, name, advise_stopping(pid).text);
 }
 
+/* Some keepalived processes, by the addresses that they run VRRP for. */
+struct owners {
+    bool exist;
+    bool may_have_vip;
+    long foreign; /* a pid that has addresses, or 0 */
+};
+
+struct census {
+    const struct conf *conf;
+    struct owners in_unit;
+    struct owners outside;
+};
+
+static void count_process(void *arg, long pid, const char *name)
+{
+    struct census *census = arg;
+    struct owners *owners = unit_keepalived_has_process(pid) ? &census->in_unit : &census->outside;
+    const struct survey survey = survey_keepalived("", pid, census->conf);
+
+    (void)name;
+    owners->exist = true;
+    owners->may_have_vip |= survey.may_hold_vip;
+    if (owners->foreign == 0 && survey.has_others && survey_runs_vrrp("", pid))
+        owners->foreign = pid;
+}
+
+/* Returns false, after a message, if the running unit has addresses of which vipgossip would serve
+ * none. A unit without a keepalived of its own may have started one in a container. */
+static bool accept_addresses(const struct conf *conf, FILE *err)
+{
+    struct census census = {.conf = conf};
+    char file[PATH_MAX];
+
+    running_each_process("", (const char *const[]){"keepalived", NULL}, count_process, &census);
+    const struct owners *owners = census.in_unit.exist ? &census.in_unit : &census.outside;
+
+    if (owners->may_have_vip || owners->foreign == 0)
+        return true;
+    survey_find_file("", owners->foreign, file);
+    return CLI_FAIL(
+        false, err,
+        "keepalived (pid %ld) reads %s, and none of its addresses is in " CONF_FILE_DEFAULT
+        ". Stopping "
+        "keepalived would leave them unserved.\n"
+        "If the wrong file was converted, run 'vipgossip import >" CONF_FILE_DEFAULT "'.\n"
+        "If keepalived is to keep its addresses, skip the migration, and run 'systemctl enable "
+        "--now vipgossipd'.\n"
+        "If no client uses those addresses, stop keepalived yourself, on the backups first.",
+        owners->foreign, file);
+}
+
 bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)
 {
     const struct unit unit = unit_show(name);
@@ -214,9 +257,10 @@ bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)
     /* systemctl reports success for a keepalived that it has not started, and leaves it running. */
     const bool is_in_its_unit = unit.properties == NULL || unit_is_up(&unit) ||
                                 accept_outsider(find_processes(conf).manager, name, err);
+    const bool has_our_vips = !unit_is_up(&unit) || accept_addresses(conf, err);
 
     unit_free(unit);
-    return is_untied && is_in_its_unit;
+    return is_untied && is_in_its_unit && has_our_vips;
 }
 
 /* A keepalived outside the unit's control group may still belong to the unit, for example if the

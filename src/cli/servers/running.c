@@ -138,13 +138,16 @@ void running_each_process(const char *root, const char *const *names, running_vi
     (void)proc_walk(path, visit_if_named, &search);
 }
 
-/* Returns true for "-nlf" and "-f": the option may be the last of several. */
-static bool ends_cluster(const struct running_option *option, const char *word)
+/* Returns what follows the option in "-f", "-nlf" or "-nlf/etc/a.conf", or NULL. The option may be
+ * the last of several. */
+static const char *skip_cluster(const struct running_option *option, const char *word)
 {
     const size_t letters = word[0] == '-' ? strspn(word + 1, LETTERS) : 0;
+    const char *rest = word + letters + 1;
 
-    return letters > 0 && word[letters + 1] == '\0' &&
-           strchr(word, option->short_form[1]) == word + letters;
+    if (letters == 0 || strchr(word, option->short_form[1]) != word + letters)
+        return NULL;
+    return *rest == '\0' || *rest == '/' ? rest : NULL;
 }
 
 /* Returns the option's value, taken from `word` or `next`; NULL for any other word. */
@@ -152,8 +155,11 @@ static const char *option_value(const struct running_option *option, const char 
                                 const char *next)
 {
     const size_t length = strlen(option->long_form);
+    const char *rest = skip_cluster(option, word);
 
-    if (ends_cluster(option, word) || strcmp(word, option->long_form) == 0)
+    if (rest != NULL)
+        return *rest == '\0' ? next : rest;
+    if (strcmp(word, option->long_form) == 0)
         return next;
     if (strncmp(word, option->long_form, length) == 0 && word[length] == '=')
         return word + length + 1;
@@ -189,6 +195,7 @@ bool running_find_option(const char *root, long pid, const struct running_option
                          size_t size)
 {
     char line[LINE_BYTES];
+    bool is_found = false;
 
     read_words(root, pid, line);
     for (const char *word = line; *word != '\0'; word += strlen(word) + 1) {
@@ -196,10 +203,10 @@ bool running_find_option(const char *root, long pid, const struct running_option
 
         if (value != NULL && value[0] != '\0' && strlen(value) < size) {
             (void)snprintf(ret, size, "%s", value);
-            return true;
+            is_found = true;
         }
     }
-    return false;
+    return is_found;
 }
 
 /* --- UDP sockets --- */

@@ -16,10 +16,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define USUAL_FILE DEFAULT_FILE_DIRECTORY "keepalived.conf"
-#define LOCAL_FILE "/usr/local" USUAL_FILE /* of a build from source with the default prefix */
-#define SNAP_FILE  "/usr" USUAL_FILE
-#define SNAP_DATA  "/var/snap/keepalived" /* exists while the snap is installed */
+#define FILE_NAME "/keepalived.conf"
+#define LOCAL_FILE \
+    "/usr/local" DEFAULT_FILE_USUAL /* of a build from source with the default prefix */
+#define SNAP_FILE "/usr" DEFAULT_FILE_USUAL
+#define SNAP_DATA "/var/snap/keepalived" /* exists while the snap is installed */
 
 /* Returns -1 if there is no such file. */
 static off_t find_size(const char *root, const char *path)
@@ -31,17 +32,19 @@ static off_t find_size(const char *root, const char *path)
     return stat(full, &status) == 0 ? status.st_size : -1;
 }
 
-/* Copies to `ret` the string in `bytes` that is USUAL_FILE with a prefix, if there is one. */
+/* Copies to `ret` the string in `bytes` that is another path to a keepalived.conf than the usual
+ * one, if there is such a string. */
 static void search_strings(const char *bytes, size_t size, char ret[static PATH_MAX])
 {
     const char *end = bytes + size;
 
     for (const char *hit = bytes;
-         (hit = memmem(hit, (size_t)(end - hit), USUAL_FILE, sizeof(USUAL_FILE))) != NULL; hit++) {
+         (hit = memmem(hit, (size_t)(end - hit), FILE_NAME, sizeof(FILE_NAME))) != NULL; hit++) {
         const char *before = memrchr(bytes, '\0', (size_t)(hit - bytes));
         const char *text = before != NULL ? before + 1 : bytes;
 
-        if (text < hit && text[0] == '/' && strlen(text) < PATH_MAX)
+        if (text < hit && text[0] == '/' && strcmp(text, DEFAULT_FILE_USUAL) != 0 &&
+            strlen(text) < PATH_MAX)
             (void)snprintf(ret, PATH_MAX, "%s", text);
     }
 }
@@ -83,17 +86,19 @@ static void search_installed(const char *root, char ret[static PATH_MAX])
 /* The snap creates an empty file in /etc, which outlasts it. No keepalived can run on that. */
 static const char *find_first_with_content(const char *root)
 {
-    static const char *const files[] = {USUAL_FILE, SNAP_FILE, LOCAL_FILE};
+    static const char *const files[] = {DEFAULT_FILE_USUAL, SNAP_FILE, LOCAL_FILE};
 
     for (size_t i = 0; i < ARRAY_SIZE(files); i++)
         if (find_size(root, files[i]) > 0)
             return files[i];
-    return USUAL_FILE;
+    return DEFAULT_FILE_USUAL;
 }
 
 const char *default_file_find_other(const char *found)
 {
-    return strcmp(found, USUAL_FILE) != 0 && find_size("", USUAL_FILE) > 0 ? USUAL_FILE : NULL;
+    return strcmp(found, DEFAULT_FILE_USUAL) != 0 && find_size("", DEFAULT_FILE_USUAL) > 0
+               ? DEFAULT_FILE_USUAL
+               : NULL;
 }
 
 void default_file_find(const char *root, const char *program, char ret[static PATH_MAX])

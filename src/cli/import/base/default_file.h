@@ -5,6 +5,7 @@
 #include <limits.h>
 
 #define DEFAULT_FILE_DIRECTORY "/etc/keepalived/" /* of the distributions' packages */
+#define DEFAULT_FILE_USUAL     DEFAULT_FILE_DIRECTORY "keepalived.conf"
 
 /* Returns the file in DEFAULT_FILE_DIRECTORY if it has content, and `found` is another file.
  * Otherwise returns NULL. */

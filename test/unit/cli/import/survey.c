@@ -93,6 +93,36 @@ static void test_a_running_program_counts_before_the_installed_one(void **state)
     assert_found(patient, PID, "/proc/812/cwd/own.conf");
 }
 
+static void test_the_last_file_option_counts_in_any_spelling(void **state)
+{
+    static const char line[] = "keepalived\0-f\0/etc/a.conf\0-nf/etc/b.conf";
+    const struct patient *patient = *state;
+    char path[PATH_MAX];
+
+    lay(patient, "/proc/812/cmdline", "");
+    (void)snprintf(path, sizeof(path), "%s/proc/812/cmdline", patient->root);
+    FILE *file = fopen(path, "we");
+    assert_non_null(file);
+    assert_int_equal(fwrite(line, sizeof(line), 1, file), 1);
+    assert_int_equal(fclose(file), 0);
+    assert_found(patient, PID, "/etc/b.conf");
+}
+
+static void test_the_name_of_the_program_counts_if_its_link_is_hidden(void **state)
+{
+    const struct patient *patient = *state;
+
+    lay(patient, USUAL, OURS(""));
+    lay(patient, LOCAL, OURS(""));
+    lay(patient, "/opt/conf/keepalived.conf", OURS(""));
+    lay_program(patient, "/usr/local/sbin/keepalived", LOCAL);
+    lay_program(patient, "/usr/sbin/keepalived", USUAL);
+    lay(patient, "/proc/812/cmdline", "/usr/sbin/keepalived");
+    assert_found(patient, PID, USUAL);
+    lay_program(patient, "/usr/sbin/keepalived", "/opt/conf/keepalived.conf");
+    assert_found(patient, PID, "/opt/conf/keepalived.conf");
+}
+
 static struct survey survey_of(const struct patient *patient, const char *text)
 {
     lay(patient, USUAL, text);
@@ -127,6 +157,8 @@ int main(void)
         CHECKED(test_a_build_from_source_prefers_its_prefix),
         CHECKED(test_the_snap_prefers_its_prefix),
         CHECKED(test_a_running_program_counts_before_the_installed_one),
+        CHECKED(test_the_last_file_option_counts_in_any_spelling),
+        CHECKED(test_the_name_of_the_program_counts_if_its_link_is_hidden),
         CHECKED(test_the_timers_are_the_longest_of_the_instances_with_our_vips),
         CHECKED(test_the_two_delays_are_kept_apart),
     };

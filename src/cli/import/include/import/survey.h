@@ -12,6 +12,7 @@
 struct survey {
     bool has_vip;      /* an instance has a VIP of ours */
     bool may_hold_vip; /* the same, or a part of the files is unreadable */
+    bool has_others;   /* an instance has an address that is no VIP of ours */
     bool balances;     /* there is a virtual_server */
 
     /* The longest times among the instances that may have a VIP of ours. A backup becomes master
@@ -29,11 +30,17 @@ struct survey {
 
 /*
  * Finds the configuration of the keepalived process `pid`, or the default file of the installed
- * keepalived if `pid` is 0. The file may not exist. The path for a process leads through /proc,
- * because the process may be in a container.
+ * keepalived if `pid` is 0. The file may not exist. The path leads through /proc if the process
+ * sees another file under that name, as in a container.
  * `root` precedes each path that is opened, and is "" except in tests. The result lacks it.
  */
 void survey_find_file(const char *root, long pid, char ret[static PATH_MAX]);
+
+/* Finds the name that selects the @ID lines for the process `pid`, which may be 0. */
+void survey_find_id(const char *root, long pid, char ret[static NAME_MAX]);
+
+/* Returns false if the keepalived process was started only to balance load. */
+bool survey_runs_vrrp(const char *root, long pid);
 
 /* Reads the file that survey_find_file() finds. */
 struct survey survey_keepalived(const char *root, long pid, const struct conf *conf);

@@ -539,7 +539,8 @@ def test_the_snap_is_refused_with_a_remedy_that_works(pair):
     pytest.param([OPT], {ETC: "a", LOCAL: "b", OPT: "c"}, OPT, id="another prefix"),
     pytest.param([USR], {ETC: "", USR: "a", LOCAL: "b"}, USR, id="the snap"),
     pytest.param([USR], {ETC: "a"}, ETC, id="the snap, with the old file"),
-    pytest.param([], {ETC: "a", LOCAL: "b"}, LOCAL, id="unknown, from source"),
+    pytest.param([], {ETC: "a", LOCAL: "b"}, ETC, id="unknown"),
+    pytest.param([], {LOCAL: "b"}, LOCAL, id="unknown, from source"),
     pytest.param([], {ETC: "", USR: "a"}, USR, id="unknown, the snap")])
 def test_the_file_is_read_that_keepalived_reads_by_default(tmp_path, built_in, files, expected):
     for name, text in files.items():
@@ -553,6 +554,21 @@ def test_the_file_is_read_that_keepalived_reads_by_default(tmp_path, built_in, f
     with subprocess.Popen([program], stdin=subprocess.PIPE) as process:
         lines = reader["read_configuration"](str(process.pid), str(tmp_path))
     assert lines == [(f"{expected}:1", [files[expected]])]
+
+
+@pytest.mark.parametrize("installed,expected", [
+    pytest.param({}, ETC, id="nothing"),
+    pytest.param({"/usr/sbin/keepalived": ETC, "/var/snap/keepalived": ""}, ETC, id="a package"),
+    pytest.param({"/usr/sbin/keepalived": ETC, "/usr/local/sbin/keepalived": LOCAL}, LOCAL,
+                 id="from source"),
+    pytest.param({"/var/snap/keepalived": ""}, USR, id="the snap")])
+def test_without_a_running_keepalived_the_installed_one_decides(tmp_path, installed, expected):
+    for name, text in {ETC: "a", USR: "b", LOCAL: "c", **installed}.items():
+        path = tmp_path / name.lstrip("/")
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(f"\0{text}\0")
+    reader = runpy.run_path(str(ansible.ROLE / "files/read_keepalived.py"))
+    assert reader["find_default_file"]("0", str(tmp_path)) == expected
 
 
 def shell(host, script):

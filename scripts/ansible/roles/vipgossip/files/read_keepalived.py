@@ -24,8 +24,11 @@ KEEPALIVED_PROGRAM = re.compile(r"keepalived(-[0-9.]+)?( \(deleted\))?")
 # An init script may return before keepalived has exited.
 EXIT_SECONDS = 5
 ETC_FILE = "/etc/keepalived/keepalived.conf"
-# The default files of a build from source, of the snap, and of a distribution's package.
-USUAL_FILES = ["/usr/local" + ETC_FILE, "/usr" + ETC_FILE, ETC_FILE]
+SNAP_FILE = "/usr" + ETC_FILE
+SNAP_DATA = "/var/snap/keepalived"
+# The default files of a distribution's package, of the snap, and of a build from source.
+USUAL_FILES = [ETC_FILE, SNAP_FILE, "/usr/local" + ETC_FILE]
+PROGRAMS = ["/usr/local/sbin/keepalived", "/usr/sbin/keepalived"]
 BUILT_IN_FILE = re.compile(r"/[\w./+-]*/keepalived\.conf(?=\0)", re.ASCII)
 NOTIFY = re.compile(r"notify(_(master|backup|fault|stop|deleted|master_rx_lower_pri|up|down))?"
                     r"|(vrrp_|lvs_)?notify_fifo_script")
@@ -85,22 +88,31 @@ def read_lines(root: str, path: str, seen: Set[str]) -> Iterator[Line]:
             yield f"{path}:{number}", words
 
 
-def find_default_file(pid: str, root: str) -> str:
-    """Returns the file that keepalived reads without -f.
+def find_preferred_files(pid: str, root: str) -> List[str]:
+    """Returns the file that the running keepalived prefers to the one in /etc, if there is one. If
+    no keepalived runs, the installed one counts.
 
     Since version 2.2.5, a keepalived that was configured with --prefix prefers the file below that
-    prefix to the one in /etc. Other builds read only /etc, so the path is taken from the program.
-    Running the program with --help would not be safe, because it may come from a container. An
-    empty file is skipped: the snap creates one in /etc.
+    prefix. Other builds read only /etc, so the path is taken from the program. Running the program
+    with --help would not be safe, because it may come from a container.
     """
-    built_in = sorted(BUILT_IN_FILE.findall(read(f"/proc/{pid}/exe")), key=len, reverse=True)
-    paths = built_in + [ETC_FILE] + USUAL_FILES if built_in else USUAL_FILES
-    return next((path for path in paths if read(root + path)), paths[0])
+    for program in [f"/proc/{pid}/exe", *(root + path for path in PROGRAMS)]:
+        if os.access(program, os.R_OK):
+            return [path for path in BUILT_IN_FILE.findall(read(program)) if path != ETC_FILE]
+    return [SNAP_FILE] if os.path.exists(root + SNAP_DATA) else []
+
+
+def find_default_file(pid: str, root: str) -> str:
+    """Returns the file that keepalived reads without -f, in the order of `vipgossip import`. An
+    empty file in a usual place is skipped: the snap creates one in /etc."""
+    found = [path for path in find_preferred_files(pid, root) if os.path.exists(root + path)]
+    found += [path for path in USUAL_FILES if read(root + path)]
+    return found[0] if found else ETC_FILE
 
 
 def read_configuration(pid: str, root: str) -> List[Line]:
-    option = USE_FILE.search(read(f"/proc/{pid}/cmdline"))
-    path = os.path.join("/", option.group(1)) if option else find_default_file(pid, root)
+    options = USE_FILE.findall(read(f"/proc/{pid}/cmdline"))
+    path = os.path.join("/", options[-1]) if options else find_default_file(pid, root)
     return list(read_lines(root, path, set()))
 
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """After an import, a host takes a VIP back no sooner than under keepalived, and not much later.
-A brief fault moves the VIP no more often. Run by `scripts/test --long import`."""
+A brief fault or a crash loop moves the VIP no more often. Run by `scripts/test --long import`."""
 import contextlib
 import re
 import shutil
@@ -39,8 +39,13 @@ vrrp_instance web {{
     {inside}
 }}
 """
-# The file in its argument makes every run fail, and the one that ends in .once a single run.
-CHECK = '#!/bin/sh\n! rm "$1.once" 2>/dev/null && [ ! -e "$1" ]\n'
+# The file in its argument makes every run fail, and the one that ends in .once a single run. While
+# the one that ends in .loop exists, every second run fails.
+CHECK = """#!/bin/sh
+! rm "$1.once" 2>/dev/null && [ ! -e "$1" ] || exit 1
+[ ! -e "$1.loop" ] || touch "$1.once"
+"""
+CRASH_LOOP_SECONDS = 30
 TRACK = "track_script {\nservice\n}\n"
 AH = "authentication {\nauth_type AH\nauth_pass secret\n}\n"
 
@@ -223,3 +228,24 @@ def test_a_brief_fault_moves_the_vip_no_more_often_than_under_keepalived(stack, 
     old, new = seconds_until("n2", pairs, lasting)
     # The two products run the check up to an interval apart.
     timing.assert_below(new * 1000, (old + settings.get("interval", 1)) * 1000)
+
+
+def begin_crash_loop(pair):
+    (pair.directory / "n1.fails.loop").touch()
+    pair.flag("n1").unlink()
+
+
+@pytest.mark.parametrize("interval", (1, 2))
+@timing.sensitive(stall_ms=500)
+def test_a_host_in_a_crash_loop_does_not_get_the_vip_back(stack, interval):
+    """Its service has failed for long enough to move the VIP, and then dies after each start."""
+    pairs = both(stack, inside=TRACK, preferred="state MASTER", weight=60, interval=interval)
+    seconds_until("n1", pairs, lambda pair: [pair.start(name) for name in PRIORITIES])
+    seconds_until("n2", pairs, break_script)
+    watches = [stack.enter_context(contextlib.closing(watch.Watch(pair.net))) for pair in pairs]
+    for pair in pairs:
+        begin_crash_loop(pair)
+    time.sleep(CRASH_LOOP_SECONDS)
+    assert [sum(map(len, seen.intervals(cluster.VIP).values())) - 1 for seen in watches] == [0, 0]
+    old, new = seconds_until("n1", pairs, lambda pair: (pair.directory / "n1.fails.loop").unlink())
+    timing.assert_below(new * 1000, (old + 2 * interval + LATER_SECONDS) * 1000)

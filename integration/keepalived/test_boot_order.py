@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """On a migrated host, vipgossipd has keepalived's place in the boot. `migrate` sets that up, and so
-does the block in docs/UPGRADE.md for a host that an earlier release has migrated."""
+does the block in docs/KEEPALIVED.md for any other host."""
 import re
 
 import pytest
@@ -13,6 +13,7 @@ pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
 UNITS = server_host.UNITS
 ORDER = f"{UNITS}/vipgossip-boot-order.service"
 START = "systemctl enable --now keepalived nginx"
+WEIGHTED = "track_interface {\nlo weight -10\n}"
 ENABLED = "[Install]\nWantedBy=multi-user.target\n"
 # A unit that keeps starting for as long as the file /etc/closed exists.
 GATE = ("[Service]\nType=oneshot\nRemainAfterExit=yes\n"
@@ -27,7 +28,7 @@ def make_hosts(make_cluster):
 
 
 def paste_block(host):
-    return host.shell(pages.block("docs/UPGRADE.md", "unit="))
+    return host.shell(pages.block("docs/KEEPALIVED.md", "unit="))
 
 
 def forget_order(host):
@@ -121,7 +122,7 @@ def test_the_boot_order_sleeps_for_the_longer_startup_delay(make_hosts, defaults
     """The unit of this keepalived waits for no other unit, and names its own configuration."""
     hosts = make_hosts(1)
     host = hosts.master
-    hosts.start()
+    hosts.start(WEIGHTED, START)
     host.put("/etc/other.conf", f"global_defs {{\n{defaults}\n}}\n{host.path(CONF).read_text()}")
     host.put(f"{UNITS}/keepalived.service",
              f"[Service]\nExecStart=/usr/sbin/keepalived -nf /etc/other.conf\n{ENABLED}")
@@ -131,10 +132,36 @@ def test_the_boot_order_sleeps_for_the_longer_startup_delay(make_hosts, defaults
     assert f"ExecStart=/bin/sleep {delay}\n" in host.path(ORDER).read_text()
 
 
+@pytest.mark.two_holders("the kernel of a host without power")
+def test_without_a_weighted_check_a_notify_script_has_the_time_of_the_startup_delay(make_hosts):
+    hosts = make_hosts()
+    host = hosts.master
+    hosts.put("/etc/keepalived/stamp", '#!/bin/sh\necho "$3" $(date +%s.%N) >>/var/log/calls\n',
+              0o755)
+    hosts.start("notify /etc/keepalived/stamp", START, "vrrp_startup_delay 5")
+    assert "startup delay" not in hosts.migrate()
+    assert "ExecStart=/bin/true\n" in host.path(ORDER).read_text()
+    host.cut_power()
+    hosts.wait_served("n2")
+    host.put("/var/log/calls", "")
+    host.power_on(until="nginx")
+    hosts.cluster.wait_until(lambda: "MASTER" in host.path("/var/log/calls").read_text(),
+                             "n1 is master again", 30)
+    calls = dict(map(str.split, host.path("/var/log/calls").read_text().splitlines()))
+    assert float(calls["MASTER"]) - float(calls["BACKUP"]) >= 5 + 3, calls
+
+
+def test_prepare_warns_of_a_startup_delay_that_nothing_covers(make_hosts):
+    hosts = make_hosts(1)
+    hosts.start(command=START)
+    hosts.master.shell(f"printf 'global_defs {{\\nvrrp_startup_delay 30\\n}}\\n' >>{CONF}")
+    assert "does not cover keepalived's startup delay of 30" in hosts.master.shell(PREPARE)
+
+
 def test_a_startup_delay_outlasts_the_start_timeout_and_holds_back_only_the_boot(make_hosts):
     hosts = make_hosts()
     host = hosts.master
-    hosts.start(command=START, defaults="vrrp_startup_delay 12")
+    hosts.start(WEIGHTED, START, "vrrp_startup_delay 12")
     assert "network-online.target, and then for a startup delay of 12" in hosts.migrate()
     host.put("/etc/systemd/system.conf.d/short.conf", "[Manager]\nDefaultTimeoutStartSec=8s\n")
     host.cut_power()
@@ -226,6 +253,18 @@ def test_the_boot_order_stays_until_keepalived_can_start_and_a_missing_one_is_re
 def read_settings(host):
     lines = host.path(ORDER).read_text().splitlines()
     return {line for line in lines if "=" in line and not line.startswith("Documentation")}
+
+
+def test_the_block_adds_what_an_older_unit_lacks(make_hosts):
+    hosts = make_hosts(1)
+    host = hosts.master
+    hosts.start(command=START)
+    host.shell(PREPARE)
+    by_migrate = host.path(ORDER).read_text()
+    host.shell(f"sed -i /^SuccessExitStatus/d {ORDER} && systemctl daemon-reload")
+    paste_block(host)
+    assert sorted(host.path(ORDER).read_text().splitlines()) == sorted(by_migrate.splitlines())
+    assert "TERM" in host.run("show", "-p", "SuccessExitStatus", "vipgossip-boot-order")
 
 
 def test_the_block_writes_the_unit_of_a_stock_host_and_keeps_an_existing_one(make_hosts):

@@ -286,8 +286,9 @@ def test_the_snap_is_rolled_back_although_its_file_in_etc_is_empty(make_hosts):
     # Debian's program stands in for the snap's, and finds the file only with -f.
     hosts.put(f"{UNITS}/{SNAP}.service.d/file.conf",
               f"[Service]\nExecStart=\nExecStart=/snap/keepalived-519 -f /usr{CONF}\n")
-    hosts.start(command=f"install -D -m644 {CONF} /usr{CONF} && : >{CONF} && "
-                        f"systemctl enable --now {SNAP}", defaults="vrrp_startup_delay 1")
+    hosts.start("track_interface {\nlo weight -10\n}",
+                f"install -D -m644 {CONF} /usr{CONF} && : >{CONF} && "
+                f"systemctl enable --now {SNAP} nginx", "vrrp_startup_delay 1")
     assert f"/usr{CONF} contains the VIP" in hosts.master.doctor("rivals")["detail"]
     assert "a startup delay of 1" in hosts.migrate()
     hosts.roll_back()

@@ -24,6 +24,7 @@ V1_6_1 = "d5e6822c4f96180ab7400b4aac9c0695ec218c69"  # the only one with a singl
 V1_6_2 = "d68ccfad3a255c271ba538058ac2bdc09dda462e"  # the first that repeats the rounds of tries
 V1_6_3 = "92ccd328f128d51211c8690fc49e69d53b2da0f3"
 V1_6_4 = "4db9ffea4a2ce3ca2a53c919e0009c46c3ca9e43"
+V1_6_5 = "7d4ed508bdaca57485074434f0903539956b11c4"
 PROGRAMS = ("vipgossipd", "vipgossip", "libexec/vipgossip-engine", "libexec/vipgossip-checker")
 BUILD_SECONDS = 600
 

@@ -26,6 +26,7 @@ CHECKER = "vipgossip-check"  # what the kernel keeps of its name
 
 @pytest.fixture(scope="session", params=[
     pytest.param(earlier.commit(), id="previous"),
+    pytest.param(earlier.V1_6_4, id="1.6.4", marks=pytest.mark.long),
     pytest.param(earlier.V1_6_3, id="1.6.3", marks=pytest.mark.long),
     pytest.param(earlier.V1_6_2, id="1.6.2", marks=pytest.mark.long),
     pytest.param(earlier.V1_6_1, id="1.6.1", marks=pytest.mark.long),

@@ -14,7 +14,8 @@ from lab.cluster import remember, wait_sole
 OLD, NEW = "1.2.0", "this"
 COMMITS = {OLD: earlier.V1_2, "1.3.0": earlier.V1_3, "1.4.0": earlier.V1_4,
            "1.5.0": earlier.V1_5, "1.6.0": earlier.V1_6, "1.6.1": earlier.V1_6_1,
-           "1.6.2": earlier.V1_6_2, "1.6.3": earlier.V1_6_3, "1.6.4": earlier.V1_6_4}
+           "1.6.2": earlier.V1_6_2, "1.6.3": earlier.V1_6_3, "1.6.4": earlier.V1_6_4,
+           "1.6.5": earlier.V1_6_5}
 OTHER_VIP = "10.77.0.101"
 LEASE_MS = 800
 

@@ -16,7 +16,8 @@ PATH = "/topic"
 RELEASES = {"0.1.0": earlier.OLDEST, "1.0.0": earlier.V1_0, "1.1.0": earlier.V1_1,
             "1.2.0": earlier.V1_2, "1.3.0": earlier.V1_3, "1.4.0": earlier.V1_4,
             "1.5.0": earlier.V1_5, "1.6.0": earlier.V1_6, "1.6.1": earlier.V1_6_1,
-            "1.6.2": earlier.V1_6_2, "1.6.3": earlier.V1_6_3, "1.6.4": earlier.V1_6_4}
+            "1.6.2": earlier.V1_6_2, "1.6.3": earlier.V1_6_3, "1.6.4": earlier.V1_6_4,
+            "1.6.5": earlier.V1_6_5}
 NEW_KEYS = {"pause_tolerance": "3s", "webhook": f"http://127.0.0.1:9100{PATH}"}
 
 pytestmark = pytest.mark.long

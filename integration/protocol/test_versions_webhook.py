@@ -18,8 +18,8 @@ pytestmark = pytest.mark.long
 releases_with_webhook = pytest.mark.parametrize(
     "commit",
     (earlier.V1_3, earlier.V1_4, earlier.V1_5, earlier.V1_6, earlier.V1_6_1, earlier.V1_6_2,
-     earlier.V1_6_3, earlier.V1_6_4),
-    ids=("1.3.0", "1.4.0", "1.5.0", "1.6.0", "1.6.1", "1.6.2", "1.6.3", "1.6.4"))
+     earlier.V1_6_3, earlier.V1_6_4, earlier.V1_6_5),
+    ids=("1.3.0", "1.4.0", "1.5.0", "1.6.0", "1.6.1", "1.6.2", "1.6.3", "1.6.4", "1.6.5"))
 
 
 def outage_ends_elsewhere(cluster, room):

@@ -74,6 +74,13 @@ class StartupDelay(Delays):
                 said = self.convert(1, self.TOP + web(inside))
                 self.assertEqual("The script no longer has that time" in said, is_reported)
 
+    def test_a_script_that_starts_a_replication_keeps_the_time_despite_a_weight(self):
+        for keyword, wanted in (("notify_backup", "34s"), ("notify_master", "4s")):
+            script = f'{keyword} "/usr/bin/redis-cli replicaof 10.1.0.2 6379"'
+            said = self.convert(1, self.TOP + web(self.WEIGHTED + script))
+            self.assertEqual(delays_of(said), [wanted])
+            self.assertEqual("despite the weight" in said, wanted == "34s")
+
 
 class Preemption(Delays):
     def test_every_vip_that_preempts_keeps_the_wait(self):

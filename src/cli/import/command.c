@@ -286,7 +286,7 @@ static void make_plan(struct plan *plan)
     plan_priorities(plan);
     plan_notifies(plan);
     plan_balancer(plan);
-    startup_add_notes(plan);
+    startup_finish(plan);
     advice_add_notes(plan);
 }
 

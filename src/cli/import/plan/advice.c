@@ -189,6 +189,15 @@ static void note_stop(struct plan *plan, const struct plan_script *script)
 
 /* --- scripts that need time --- */
 
+uint32_t advice_find_slow_vips(const struct plan *plan)
+{
+    uint32_t ret = 0;
+
+    for (const struct plan_script *one = plan->scripts; one != NULL; one = one->next)
+        ret |= one->program.reliance.is_slow ? one->use.backup_vips : 0;
+    return ret;
+}
+
 static int64_t delay_needed_by(const struct plan_script *script)
 {
     return value_clamp(script->program.reliance.sleep_ms + COPY_MS, ADVISED_LEAST_MS, DELAY_MAX_MS);

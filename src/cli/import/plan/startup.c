@@ -3,9 +3,12 @@
  * A starting keepalived calls its notify scripts, and then waits for its startup delay. As a part
  * of preempt_delay, that time still covers the work of those scripts. But preempt_delay also starts
  * when a check recovers, and can then hold back a failover by weight. A VIP with a weighted check
- * therefore leaves the time to the boot order, which migrate writes.
+ * therefore leaves the time to the boot order, which migrate writes. Only a script that visibly
+ * needs the time outweighs that, because lost writes are worse than a late failover.
  */
 #include "plan/startup.h"
+
+#include "plan/advice.h"
 
 #include "common/bits.h"
 #include "common/span.h"
@@ -85,31 +88,45 @@ static void note_settings(struct plan *plan, const struct host *host)
     }
 }
 
-static void note_script(struct plan *plan, const struct plan_notify *notify)
+/* A starting keepalived reports only BACKUP or FAULT before its delay. */
+static bool has_early_script(const struct plan *plan, unsigned vip)
 {
-    const struct plan_vip *vip = &plan->vips[notify->vip];
+    for (unsigned i = 0; i < plan->notify_count; i++)
+        if (plan->notifies[i].vip == vip && !value_is_in("master stop ", plan->notifies[i].when))
+            return true;
+    return false;
+}
+
+static void handle_scripts(struct plan *plan, unsigned index)
+{
+    struct plan_vip *vip = &plan->vips[index];
+    const char *advice = "";
     int64_t delay_ms = 0;
 
     EACH_BIT (node, vip->candidates)
         delay_ms = span_max_ms(delay_ms, find_delay_ms(plan, node));
-    /* A starting keepalived reports only BACKUP or FAULT before its delay. */
-    if (delay_ms == 0 || !has_weighted_check(plan, vip) ||
-        value_is_in("master stop ", notify->when))
+    if (delay_ms == 0 || !has_weighted_check(plan, vip) || !has_early_script(plan, index))
         return;
+    if (plan_preempts(vip) && (advice_find_slow_vips(plan) >> index & 1) != 0) {
+        vip->preempt_delay_ms = value_clamp(vip->preempt_delay_ms + delay_ms, 0, DELAY_MAX_MS);
+        advice = " The script sleeps or starts a replication, so the result adds that time to this "
+                 "VIP's preempt_delay despite the weight. A failover by weight may then wait that "
+                 "long too.";
+    } else if (plan_preempts(vip)) {
+        advice = " If the script starts a service or copies data, add that time to this VIP's "
+                 "preempt_delay, or writes can be lost. A failover by weight may then wait that "
+                 "long too.";
+    }
     note_add(plan->notes, REVIEW_OF(vip),
              "%s: keepalived called the notify script before its startup delay of %s. The script "
              "no longer has that time, because the boot order sleeps before vipgossipd starts.%s",
-             vip->name, value_duration(plan->arena, delay_ms),
-             plan_preempts(vip) ? " If the script starts a service or copies data, add that time "
-                                  "to this VIP's preempt_delay, or writes can be lost. A failover "
-                                  "by weight may then wait that long too."
-                                : "");
+             vip->name, value_duration(plan->arena, delay_ms), advice);
 }
 
-void startup_add_notes(struct plan *plan)
+void startup_finish(struct plan *plan)
 {
     for (unsigned i = 0; i < plan->host_count; i++)
         note_settings(plan, &plan->hosts[i]);
-    for (unsigned i = 0; i < plan->notify_count; i++)
-        note_script(plan, &plan->notifies[i]);
+    for (unsigned i = 0; i < plan->vip_count; i++)
+        handle_scripts(plan, i);
 }

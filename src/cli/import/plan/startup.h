@@ -8,5 +8,6 @@
  * after plan_checks(). */
 int64_t startup_added_ms(const struct plan *plan, const struct plan_vip *vip, unsigned node);
 
-/* Reports what has become of each delay. Call it after plan_notifies(). */
-void startup_add_notes(struct plan *plan);
+/* Gives the time back to a notify script that needs it, and reports what has become of each delay.
+ * Call it after plan_notifies(). */
+void startup_finish(struct plan *plan);

@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -393,6 +394,42 @@ def test_in_a_container_root_cannot_run_another_users_private_script(host):
     host.configure(notify(["/srv/s"]) + notify(["/home/pi/s"]))
     assert host.doctor("container=docker")["detail"] == (
         "notify of VIP web: vipgossipd cannot run /home/pi/s: permission denied for user root")
+
+
+def test_in_a_container_a_failed_check_shows_its_own_message_and_nothing_names_the_socket(host):
+    message = "netstat: invalid option -- 'p', which this busybox does not have"
+    check = keys(["/bin/sh", "-c", "! cat /srv/message"], "root")
+    host.sh(f'echo "{message}" >/srv/message')
+    host.configure(notify(["/srv/s"], "root", "any"), f'check "c" {{ {check} interval = 200ms }}')
+    host.node.command = lambda: [*host.enter, "container=docker", "vipgossipd"]
+    host.start()
+    host.cluster.wait_until(lambda: "check_failed" in host.status()["problem_codes"], "it fails")
+    assert host.status()["checks"][0]["detail"] == f"exit code 1: {message}"
+    said = host.sh("vipgossip status || :; vipgossip doctor", check=False)
+    assert "scripts.socket" not in said + host.node.log_text()
+
+
+@pytest.mark.skipif(not shutil.which("ping"), reason="ping is not installed")
+def test_in_a_container_the_remedy_for_ping_is_only_a_gateway_check(host):
+    check = keys(["/bin/sh", "-c", "ping -c 1 -W 1 127.0.0.1"])
+    host.configure(notify(["/srv/s"], state="any"), f'check "c" {{ {check} interval = 200ms }}')
+    host.node.command = lambda: [*host.enter, "container=docker", "vipgossipd"]
+    host.start()
+    host.cluster.wait_until(lambda: "check_failed" in host.status()["problem_codes"], "it fails")
+    remedies = str(host.status()["problem_remedies"])
+    assert "`gateway` check" in remedies and "systemctl" not in remedies
+
+
+@pytest.mark.parametrize("prefix", ["container=docker", "unshare --pid --fork --mount-proc"])
+def test_in_a_container_doctor_warns_only_of_the_user_of_a_notify_script(host, prefix):
+    check = f'check "c" {{ {keys(["/srv/s"], "root")} }}'
+    host.configure(outside=check)
+    assert host.doctor(prefix)["result"] == "ok"
+    host.configure(notify(["/srv/s"], "root"), check)
+    line = host.doctor(prefix)
+    assert (line["result"], line["detail"]) == (
+        "warn", "notify of VIP web: /srv/s would run without privileges, not as root")
+    assert "no effect in a container" in line["remedy"]
 
 
 @pytest.mark.parametrize("setup", ["chmod 644", "sed -i 1d", r"sed -i 's/$/\r/'"])

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* Appends `text` to `whole`, separated by "; " and truncated with "...". Returns the span of the
  * appended text. */
@@ -89,9 +90,10 @@ void doctor_guess_deployment(struct doctor *doctor)
     ret->socket = doctor->socket;
     ret->config_file = doctor->file;
     ret->environment = doctor->file == NULL;
-    ret->container =
-        !doctor_has_systemd(doctor) && (ret->environment || getenv("container") != NULL ||
-                                        doctor_find_process(doctor, "vipgossipd") == 1);
+    /* `docker run IMAGE vipgossip doctor` makes this the container's first process. */
+    ret->container = !doctor_has_systemd(doctor) &&
+                     (ret->environment || getenv("container") != NULL || getpid() == 1 ||
+                      doctor_find_process(doctor, "vipgossipd") == 1);
 }
 
 struct advice_text doctor_quote(const struct doctor *doctor, struct advice_command command)

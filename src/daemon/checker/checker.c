@@ -218,6 +218,7 @@ static void apply_setup(struct checker *checker, int fd)
         follow_services(checker);
         checker->programs.hook.conf = &setup->conf;
         checker->programs.hook.generation = setup->generation;
+        checker->programs.hook.is_in_container = (setup->deployment & IPC_IN_CONTAINER) != 0;
         checker->programs.hook.node = setup->conf.nodes[setup->self].name;
         log_set_level(setup->verbose ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
         free(former);

@@ -23,6 +23,7 @@ struct report {
     const struct doctor *doctor;
     struct doctor_line *line;
     enum pass pass;
+    bool is_check; /* the program is that of a check */
 };
 
 static enum doctor_result rate_obstacle(const struct doctor *doctor, const struct runnable *verdict)
@@ -90,6 +91,18 @@ static bool say(const struct report *report, enum doctor_result result, const ch
     return true;
 }
 
+/* Import gives most programs a `user`. A check shows at once whether it works without one, but a
+ * notify script may not be called before the next failover. */
+static void say_user_in_container(const struct report *report, const char *subject,
+                                  const char *script, const char *user)
+{
+    if (!report->is_check &&
+        say(report, DOCTOR_WARN, subject,
+            advice_format("%s would run without privileges, not as %s", script, user).text))
+        doctor_remedy(report->line, "Make sure that the script needs no privileges, and remove "
+                                    "`user`, which has no effect in a container");
+}
+
 /* This is only a warning, because the program may well work without its user. */
 static void say_no_socket(const struct report *report, const char *subject, const char *script,
                           const char *user)
@@ -100,13 +113,10 @@ static void say_no_socket(const struct report *report, const char *subject, cons
                            script, user)
                  .text))
         return;
-    if (report->doctor->status->container)
-        doctor_remedy(report->line, "Remove `user`, which has no effect in a container");
-    else
-        doctor_remedy(report->line,
-                      "%s '" SCRIPT_ENABLE
-                      "' after any other fix, or remove `user` if the program needs no privileges",
-                      doctor_has_systemd(report->doctor) ? "Run" : "On a systemd host, run");
+    doctor_remedy(report->line,
+                  "%s '" SCRIPT_ENABLE
+                  "' after any other fix, or remove `user` if the program needs no privileges",
+                  doctor_has_systemd(report->doctor) ? "Run" : "On a systemd host, run");
 }
 
 /* The checker cannot gain privileges, so sudo fails there whatever sudoers allows. */
@@ -141,7 +151,9 @@ static void say_program(const struct report *report, const char *subject,
     if (verdict.obstacle != RUNNABLE_YES && say(report, rate_obstacle(doctor, &verdict), subject,
                                                 describe_obstacle(&verdict, user).text))
         runnable_remedy_add(doctor, &verdict, report->line);
-    if (verdict.lacks_socket)
+    if (verdict.lacks_socket && doctor->status->container)
+        say_user_in_container(report, subject, executed_guess_script(arguments).name, user);
+    else if (verdict.lacks_socket)
         say_no_socket(report, subject, executed_guess_script(arguments).name, user);
 }
 
@@ -197,12 +209,13 @@ static const struct conf_vip *find_notified_vip(const struct doctor *doctor, uns
 static void say_each_command(const struct report *report)
 {
     const struct conf *conf = &report->doctor->conf;
+    const struct report of_check = {report->doctor, report->line, report->pass, true};
 
     for (unsigned i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
 
         if (check->kind == CONF_CHECK_EXEC && is_check_needed(report->doctor, check))
-            say_command(report, advice_format("check %s", check->name).text, &check->target,
+            say_command(&of_check, advice_format("check %s", check->name).text, &check->target,
                         conf_word(conf, &check->user, 0));
     }
     for (unsigned i = 0; i < conf->notify_count; i++) {
@@ -219,10 +232,10 @@ static void say_each_command(const struct report *report)
 
 bool doctor_say_commands(const struct doctor *doctor, struct doctor_line *line)
 {
-    say_each_command(&(struct report){doctor, line, PASS_FAILURES});
-    say_each_command(&(struct report){doctor, line, PASS_WARNINGS});
+    say_each_command(&(struct report){.doctor = doctor, .line = line, .pass = PASS_FAILURES});
+    say_each_command(&(struct report){.doctor = doctor, .line = line, .pass = PASS_WARNINGS});
     const bool can_start = line->result <= DOCTOR_OK;
 
-    say_each_command(&(struct report){doctor, line, PASS_SUDO});
+    say_each_command(&(struct report){.doctor = doctor, .line = line, .pass = PASS_SUDO});
     return can_start;
 }

@@ -134,8 +134,8 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
         problems_remedy(view, "%s", advice_clear_failure(view->facts, check, view->self).text);
     else if (is_recovering)
         problems_remedy(view, "wait until it has passed `rise` times in a row");
-    else if (problems_remedy_for_ping(check) != NULL)
-        problems_remedy(view, "%s", problems_remedy_for_ping(check));
+    else if (problems_remedy_for_ping(view, check) != NULL)
+        problems_remedy(view, "%s", problems_remedy_for_ping(view, check));
     else if (check->weight != 0)
         problems_remedy_weight(view, check);
     else

@@ -20,13 +20,16 @@ static const struct snapshot_check *find_blamed_check(const struct view *view,
     return NULL;
 }
 
-const char *problems_remedy_for_ping(const struct snapshot_check *check)
+#define ADVICE_NO_PING "a check has no privilege for ping. Use a `gateway` check instead"
+
+const char *problems_remedy_for_ping(const struct view *view, const struct snapshot_check *check)
 {
     if (!check->error || check->detail == NULL ||
         strncmp(check->detail, IPC_DETAIL_PING, strlen(IPC_DETAIL_PING)) != 0)
         return NULL;
-    return "a check has no privilege for ping. Use a `gateway` check instead; or, under systemd, "
-           "set the check's `user` and run '" SCRIPT_ENABLE "'";
+    if (view->facts->container)
+        return ADVICE_NO_PING;
+    return ADVICE_NO_PING "; or, under systemd, set the check's `user` and run '" SCRIPT_ENABLE "'";
 }
 
 static struct advice_text advise_repair(const struct view *view, const struct snapshot_vip *vip,
@@ -34,8 +37,8 @@ static struct advice_text advise_repair(const struct view *view, const struct sn
 {
     const char *node = snapshot_text_or(vip->holder, "a candidate");
 
-    if (check != NULL && problems_remedy_for_ping(check) != NULL)
-        return advice_format("%s", problems_remedy_for_ping(check));
+    if (check != NULL && problems_remedy_for_ping(view, check) != NULL)
+        return advice_format("%s", problems_remedy_for_ping(view, check));
     if (check != NULL && check->holder_only && vip->holder == NULL)
         return advice_clear_failure(view->facts, check, ADVICE_EACH);
     if (check != NULL && check->holder_only)

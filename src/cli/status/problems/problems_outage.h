@@ -14,4 +14,4 @@ void problems_report_unknown(const struct view *view, const struct snapshot_vip 
 void problems_find_unexplained(const struct view *view, const struct snapshot_vip *vip);
 
 /* Returns the remedy if the check fails because it cannot ping, and otherwise NULL. */
-const char *problems_remedy_for_ping(const struct snapshot_check *check);
+const char *problems_remedy_for_ping(const struct view *view, const struct snapshot_check *check);

@@ -31,6 +31,12 @@ static bool is_delegated(const struct task *task)
     return task->check->user.count > 0 && delegate_is_enabled();
 }
 
+/* The hint leaves little room for the program's message, and a container cannot follow it. */
+static bool needs_hint(const struct task *task)
+{
+    return task->check->user.count > 0 && !task->is_in_container && !delegate_is_enabled();
+}
+
 static void report_exit(struct task *task, bool is_ping)
 {
     const struct exec_check *state = task->state;
@@ -41,8 +47,7 @@ static void report_exit(struct task *task, bool is_ping)
                   colon, state->line);
     else
         task_done(task, IPC_OUTCOME_FAILED, "exit code %d%s%s%s", state->exit_code,
-                  task->check->user.count > 0 && !is_delegated(task) ? DELEGATE_HINT : "", colon,
-                  state->line);
+                  needs_hint(task) ? DELEGATE_HINT : "", colon, state->line);
 }
 
 /* --- failures that ping causes --- */

@@ -28,6 +28,7 @@ struct task {
     const struct conf_check *check;
     const char *node;    /* this node's name */
     uint32_t generation; /* of `conf` */
+    bool is_in_container;
     const struct tasks *all;
     const struct task_kind *kind;
     uv_timer_t due;

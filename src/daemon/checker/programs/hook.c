@@ -386,10 +386,9 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
     delegate_prepare(&request, &plan);
     hook->notify.lacks_user = notify->user.count > 0 && plan.request == NULL;
     if (hook->notify.lacks_user)
-        log_warning(
-            "notify %s runs without privileges, not as %s; on a systemd host, run '" SCRIPT_ENABLE
-            "'",
-            hook->program, request.user);
+        log_warning("notify %s runs without privileges, not as %s; %s", hook->program, request.user,
+                    hook->is_in_container ? "`user` has no effect in a container"
+                                          : "on a systemd host, run '" SCRIPT_ENABLE "'");
     return start_program(hook, &plan);
 }
 

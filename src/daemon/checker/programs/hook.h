@@ -32,6 +32,7 @@ struct hook {
     const struct conf *conf; /* a change takes effect with the next call */
     const char *node;        /* this node's name */
     uint32_t generation;     /* of `conf` */
+    bool is_in_container;
     struct hook_notify notify;
     uv_timer_t timer;
     struct spawn *spawn;         /* the current call */

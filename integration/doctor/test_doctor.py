@@ -295,10 +295,10 @@ def test_keepalived_is_named_on_its_host_and_on_the_others(make_cluster):
     try:
         cluster.wait_holder("n1", seconds=20)
         assert_line(doctor(cluster["n1"])["address"], "fail", VIP, "keepalived (pid",
-                    "systemctl disable --now keepalived")
+                    "stop and disable keepalived here")
         found = doctor(cluster["n2"])
         assert_line(found["vrrp"], "fail", "10.77.0.1 advertises", VIP, "VIP web",
-                    "on all other hosts first", "systemctl disable --now keepalived' on 10.77.0.1")
+                    "on all other hosts first", "stop and disable keepalived on 10.77.0.1")
         assert_line(found["rivals"], "ok", "no keepalived")  # on n2
     finally:
         rival.stop()

@@ -157,7 +157,8 @@ struct advice_text doctor_advise_restart(const struct doctor *doctor);
 bool doctor_can_migrate(const struct doctor *doctor, const char *program);
 /* Sets the remedy to the remaining steps of that migration. */
 void doctor_remedy_migrate(const struct doctor *doctor, struct doctor_line *line);
-/* Advises stopping and disabling another program, such as keepalived. */
+/* Advises stopping and disabling another program, such as keepalived. The advice has a command only
+ * if the program has a unit of its name. */
 struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program);
 /* Formats a setting as `interface = "br0" in the vip section` or as `VIPGOSSIP_INTERFACE=br0`. */
 struct advice_text doctor_advise_setting(const struct doctor *doctor, const char *key,
@@ -300,6 +301,8 @@ bool doctor_has_systemd(const struct doctor *doctor);
 bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit);
 /* Asks systemd about a unit. The caller must call unit_free(). */
 struct unit doctor_show_unit(const struct doctor *doctor, const char *name);
+/* Returns whether systemd is running and has that unit, so that systemctl can be advised for it. */
+bool doctor_has_unit(const struct doctor *doctor, const char *name);
 /* Returns the name of keepalived's unit on this host, without ".service". */
 const char *doctor_keepalived_unit(const struct doctor *doctor);
 const char *doctor_plural(unsigned count);

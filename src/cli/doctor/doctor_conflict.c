@@ -101,7 +101,8 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (pid %ld)", text,
                    interface, daemon, pid);
         doctor_remedy(line,
-                      "Stop %s on all other hosts first, or one of them takes over; then %s here, "
+                      "If %s has other work, only remove the VIP from its configuration. Otherwise "
+                      "stop it on all other hosts first, or one of them takes over; then %s here, "
                       "and run %s again",
                       daemon, doctor_advise_disable(doctor, daemon).text,
                       doctor_quote(doctor, RUN_DOCTOR).text);

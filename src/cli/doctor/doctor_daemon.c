@@ -22,13 +22,19 @@ static bool is_left_to_keepalived(const struct doctor *doctor)
 
 static void advise_either_daemon(const struct doctor *doctor, struct doctor_line *line)
 {
-    if (doctor_find_process(doctor, "keepalived") != 0)
+    if (doctor_find_process(doctor, "keepalived") != 0) {
         doctor_remedy_migrate(doctor, line);
-    else
-        doctor_remedy(line,
-                      "To use vipgossip, %s. To complete a rollback, run 'systemctl enable --now "
-                      "%s' once " DAEMON " has stopped on every host",
-                      advice_migrate(doctor->status).text, doctor_keepalived_unit(doctor));
+        return;
+    }
+    const char *unit = doctor_keepalived_unit(doctor);
+    const struct advice_text start = doctor_has_unit(doctor, unit)
+                                         ? advice_format("run 'systemctl enable --now %s'", unit)
+                                         : advice_format("start keepalived");
+
+    doctor_remedy(line,
+                  "To use vipgossip, %s. To complete a rollback, %s once " DAEMON
+                  " has stopped on every host",
+                  advice_migrate(doctor->status).text, start.text);
 }
 
 void doctor_service(const struct doctor *doctor, struct doctor_line *line)

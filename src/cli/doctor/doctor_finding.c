@@ -138,17 +138,15 @@ void doctor_remedy_migrate(const struct doctor *doctor, struct doctor_line *line
         doctor_remedy(line, "To replace keepalived, %s", steps.text);
 }
 
+/* The unit that contains the process is no substitute: ucarp's may be networking.service. */
 struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program)
 {
-    struct advice_text ret;
+    const char *unit =
+        strcmp(program, "keepalived") == 0 ? doctor_keepalived_unit(doctor) : program;
 
-    if (doctor->status->container)
-        (void)snprintf(ret.text, sizeof(ret.text), "stop and disable %s", program);
-    else
-        (void)snprintf(ret.text, sizeof(ret.text), "run 'systemctl disable --now %s'",
-                       strcmp(program, "keepalived") == 0 ? doctor_keepalived_unit(doctor)
-                                                          : program);
-    return ret;
+    if (doctor->status->container || !doctor_has_unit(doctor, unit))
+        return advice_format("stop and disable %s", program);
+    return advice_format("run 'systemctl disable --now %s'", unit);
 }
 
 struct advice_text doctor_advise_setting(const struct doctor *doctor, const char *key,

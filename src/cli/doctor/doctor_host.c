@@ -342,6 +342,17 @@ struct unit doctor_show_unit(const struct doctor *doctor, const char *name)
     return unit_show_with(find_systemctl(doctor, path), name);
 }
 
+bool doctor_has_unit(const struct doctor *doctor, const char *name)
+{
+    if (!doctor_has_systemd(doctor))
+        return false;
+    const struct unit unit = doctor_show_unit(doctor, name);
+    const bool ret = unit_has(&unit, "LoadState", "loaded") || unit_is_up(&unit);
+
+    unit_free(unit);
+    return ret;
+}
+
 const char *doctor_keepalived_unit(const struct doctor *doctor)
 {
     char path[DOCTOR_PATH_MAX];

@@ -163,8 +163,7 @@ static void test_address_is_ours_by_its_mark_and_else_somebody_is_named(void **s
     lay(patient, "/proc/812/comm", "keepalived\n");
     lay(patient, "/proc/813/comm", "keepalived\n");
     expect(patient, doctor_address, DOCTOR_FAIL, "keepalived (pid 812)",
-           "on all other hosts first, or one of them takes over; then run 'systemctl disable --now "
-           "keepalived'");
+           "on all other hosts first, or one of them takes over; then stop and disable keepalived");
 }
 
 static void test_keepalived_is_a_rival_by_its_configuration(void **state)
@@ -174,9 +173,9 @@ static void test_keepalived_is_a_rival_by_its_configuration(void **state)
     expect(patient, doctor_other_daemons, DOCTOR_OK, "no keepalived", "");
     lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.100/32\n}\n");
     expect(patient, doctor_other_daemons, DOCTOR_WARN, "is not running",
-           "systemctl disable --now keepalived");
+           "stop and disable keepalived");
     lay(patient, "/proc/812/comm", "keepalived\n");
-    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "disable --now keepalived");
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "stop and disable keepalived");
     lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.55\n}\n");
     expect(patient, doctor_other_daemons, DOCTOR_OK, "does not appear", "");
 }

@@ -98,6 +98,44 @@ static void test_the_configuration_of_the_snap_is_found_beside_its_empty_file(vo
            "/usr/etc/keepalived/keepalived.conf contains the VIP", "migrate prepare");
 }
 
+static void add_foreign_address(struct patient *patient)
+{
+    patient->addresses[1] =
+        (struct kernel_address){.address = ipv4("10.0.0.100"), .ifindex = 2, .valid_s = UINT32_MAX};
+    patient->doctor.host.address_count = 2;
+}
+
+static void test_only_a_unit_that_exists_is_disabled(void **state)
+{
+    struct patient *patient = *state;
+
+    add_foreign_address(patient);
+    lay(patient, "/proc/812/comm", "vip-manager\n");
+    expect(patient, doctor_address, DOCTOR_FAIL, "(pid 812)", "stop and disable vip-manager here");
+    lay_unit(patient, "vip-manager", RUNNING);
+    expect(patient, doctor_address, DOCTOR_FAIL, "(pid 812)",
+           "run 'systemctl disable --now vip-manager' here");
+    lay(patient, "/proc/812/comm", "ucarp\n");
+    expect(patient, doctor_address, DOCTOR_FAIL, "(pid 812)", "stop and disable ucarp here");
+    lay(patient, "/proc/812/comm", "pacemakerd\n");
+    expect(patient, doctor_address, DOCTOR_FAIL, "(pid 812)", "stop and disable pacemakerd here");
+    expect(patient, doctor_address, DOCTOR_FAIL, "(pid 812)",
+           "has other work, only remove the VIP");
+}
+
+static void test_a_rollback_enables_only_a_unit_that_exists(void **state)
+{
+    const struct patient *patient = *state;
+
+    lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.100\n}\n");
+    lay_unit(patient, "docker", RUNNING);
+    expect(patient, doctor_daemon, DOCTOR_WARN, "is not running",
+           "rollback, start keepalived once");
+    lay_unit(patient, UNIT_KEEPALIVED, STOPPED);
+    expect(patient, doctor_daemon, DOCTOR_WARN, "is not running",
+           "rollback, run 'systemctl enable --now keepalived' once");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -107,6 +145,8 @@ int main(void)
         CHECKED(test_the_unit_that_is_in_use_is_chosen),
         CHECKED(test_a_snap_that_starts_at_boot_is_not_called_disabled),
         CHECKED(test_the_configuration_of_the_snap_is_found_beside_its_empty_file),
+        CHECKED(test_only_a_unit_that_exists_is_disabled),
+        CHECKED(test_a_rollback_enables_only_a_unit_that_exists),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -199,7 +199,8 @@ long doctor_find_process(const struct doctor *doctor, const char *name);
 long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char name[static 16]);
 /* Returns the process's descriptor number for the socket, or -1. */
 int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long inode);
-/* Returns the name of a running VIP daemon other than vipgossipd, or NULL. */
+/* Returns the name of a running VIP daemon other than vipgossipd, or NULL. The pid is 0 if a
+ * container sees only the daemon's VRRP socket; that daemon is assumed to be keepalived. */
 const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid);
 
 /* --- what the daemon and other users may access, programs/doctor_access.c --- */

@@ -60,6 +60,11 @@ static const char *advise_starting_first(const struct doctor *doctor)
            "wait for up to a minute";
 }
 
+static struct advice_text describe_pid(long pid)
+{
+    return pid != 0 ? advice_format("pid %ld", pid) : advice_format("outside this container");
+}
+
 /* Reports a VIP address on this host that vipgossip did not add. */
 static void say_foreign(const struct doctor *doctor, const struct kernel_address *address,
                         struct doctor_line *line)
@@ -98,8 +103,8 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                       "address only if the host does not need it",
                       advice_configuration(doctor->status), doctor_advise_restart(doctor).text);
     } else if (daemon != NULL) {
-        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (pid %ld)", text,
-                   interface, daemon, pid);
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (%s)", text, interface,
+                   daemon, describe_pid(pid).text);
         doctor_remedy(line,
                       "If %s has other work, only remove the VIP from its configuration. Otherwise "
                       "stop it on all other hosts first, or one of them takes over; then %s here, "
@@ -178,8 +183,8 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
     const bool mentions = address != NULL;
 
     if (mentions && daemon != NULL) {
-        doctor_say(line, DOCTOR_FAIL, "%s is running (pid %ld), and %s contains the VIP %s", daemon,
-                   pid, path, CONF_ADDRESS_STRING(address));
+        doctor_say(line, DOCTOR_FAIL, "%s is running (%s), and %s contains the VIP %s", daemon,
+                   describe_pid(pid).text, path, CONF_ADDRESS_STRING(address));
         if (strcmp(daemon, "keepalived") == 0 &&
             advise_leftover(doctor, address, ADVICE_HERE, line))
             return;
@@ -201,6 +206,9 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
                    path, CONF_ADDRESS_STRING(address));
         doctor_remedy(line, "To keep it from starting at boot, %s",
                       doctor_advise_disable(doctor, "keepalived").text);
+    } else if (daemon != NULL && pid == 0) {
+        doctor_say(line, DOCTOR_OK,
+                   "keepalived or another VRRP daemon is running outside this container");
     } else if (daemon != NULL) {
         doctor_say(line, DOCTOR_OK,
                    "%s is running (pid %ld), but does not appear to manage a VIP of this cluster",

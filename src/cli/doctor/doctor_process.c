@@ -7,6 +7,7 @@
 
 #include "common/number.h"
 #include "host/proc.h"
+#include "host/vrrp_daemon.h"
 #include "servers/running.h"
 
 #include <dirent.h>
@@ -91,6 +92,9 @@ const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
     const struct search search = find_named(doctor, names);
 
     *ret_pid = search.pid;
+    if (search.found == NULL && doctor->status->container &&
+        vrrp_daemon_is_running_below(doctor->root) > 0)
+        return "keepalived";
     return search.found;
 }
 

@@ -7,6 +7,7 @@
 #include "text/buffer.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <netinet/in.h>
 #include <string.h>
 #include <unistd.h>
@@ -72,8 +73,11 @@ unsigned vrrp_daemon_count_sockets(FILE *table, uint8_t family)
     return sockets > markers ? sockets - markers : 0;
 }
 
-static int has_socket(const char *path, uint8_t family)
+static int has_socket(const char *root, uint8_t family)
 {
+    char path[PATH_MAX];
+
+    (void)snprintf(path, sizeof(path), "%s/proc/net/%s", root, family == AF_INET ? "raw" : "raw6");
     FILE *table = fopen(path, "re");
 
     if (table == NULL) /* a kernel without IPv6 has no table for it */
@@ -85,9 +89,14 @@ static int has_socket(const char *path, uint8_t family)
     return has_failed ? -EIO : count > 0;
 }
 
+int vrrp_daemon_is_running_below(const char *root)
+{
+    const int result = has_socket(root, AF_INET);
+
+    return result != 0 ? result : has_socket(root, AF_INET6);
+}
+
 int vrrp_daemon_is_running(void)
 {
-    const int result = has_socket("/proc/net/raw", AF_INET);
-
-    return result != 0 ? result : has_socket("/proc/net/raw6", AF_INET6);
+    return vrrp_daemon_is_running_below("");
 }

@@ -136,6 +136,24 @@ static void test_a_rollback_enables_only_a_unit_that_exists(void **state)
            "rollback, run 'systemctl enable --now keepalived' once");
 }
 
+static void test_a_container_finds_keepalived_by_its_socket(void **state)
+{
+    struct patient *patient = *state;
+
+    add_foreign_address(patient);
+    answer(patient, "{\"container\": true}");
+    lay(patient, "/proc/net/raw", "");
+    expect(patient, doctor_address, DOCTOR_FAIL, "added by hand", "ip addr del");
+    expect(patient, doctor_other_daemons, DOCTOR_OK, "no keepalived", "");
+    lay(patient, "/proc/net/raw", " 112: 00000000:0070 00000000:0000 07\n");
+    expect(patient, doctor_address, DOCTOR_FAIL, "by keepalived (outside this container)",
+           "then stop and disable keepalived here");
+    expect(patient, doctor_other_daemons, DOCTOR_OK, "is running outside this container", "");
+    lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.100\n}\n");
+    expect(patient, doctor_other_daemons, DOCTOR_FAIL, "is running (outside this container)",
+           "stop the last keepalived");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -147,6 +165,7 @@ int main(void)
         CHECKED(test_the_configuration_of_the_snap_is_found_beside_its_empty_file),
         CHECKED(test_only_a_unit_that_exists_is_disabled),
         CHECKED(test_a_rollback_enables_only_a_unit_that_exists),
+        CHECKED(test_a_container_finds_keepalived_by_its_socket),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -20,3 +20,5 @@ unsigned vrrp_daemon_count_sockets(FILE *table, uint8_t family);
 
 /* Returns 1 if a VRRP daemon runs in this network namespace, 0 if none does, or -errno. */
 int vrrp_daemon_is_running(void);
+/* The same, but reads /proc below the directory `root`. */
+int vrrp_daemon_is_running_below(const char *root);

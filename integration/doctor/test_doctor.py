@@ -440,7 +440,7 @@ def test_dead_peer_and_wrong_key_are_told_apart(make_cluster):
     # A host answers "port unreachable" once a second, and n1's own heartbeats may have been first.
     lines = (doctor(cluster["n1"])["reachable"] for _ in range(5))
     line = next(line for line in lines if "n3: 10.77.0.3 refuses" in line["detail"])
-    assert_line(line, "warn", "systemctl start vipgossipd")
+    assert_line(line, "warn", "it is stopped, start vipgossipd on n3")
 
 
 @pytest.mark.two_holders("an address added by hand", unhealed=True)

@@ -298,7 +298,7 @@ def test_doctor_reports_checks_notify_scripts_and_the_hook_at_once(host):
     host.configure(notify(["/home/pi/s"], "root", "stop") + notify(["/home/pi/s"], "root"),
                    f'hook = "/absent"\ncheck "c" {{ {keys(["/usr/bin/env", "absent"])} }}')
     line = host.doctor()
-    assert line["result"] == "fail" and ENABLE in line["remedy"]
+    assert line["result"] == "fail" and "from its systemd units" in line["remedy"]
     assert line["detail"].split("; ") == [
         "check c: absent is missing or not a program",
         "hook: /absent is missing or not a program",
@@ -344,6 +344,9 @@ def test_without_its_user_a_script_counts_only_if_it_fails(host):
     host.wait_faults([("/usr/bin/touch", True)])
     assert ENABLE in host.status()["problem_remedies"][0]
     assert host.doctor()["result"] == "warn"
+    assert "systemctl" not in host.sh("vipgossip doctor", check=False)
+    host.sh(f"mkdir -p /run/systemd/system; touch {UNIT}")
+    assert ENABLE in host.doctor()["remedy"]
 
 
 @pytest.mark.main_path

@@ -18,6 +18,7 @@ COMMAND = re.compile(r"(?:[Tt]ype|[Rr]un|call|then) '((?:[^']|(?<=\w)'(?=\w))+)'
 MAC = re.compile(r"(?:[0-9a-f]{2}:){5}[0-9a-f]{2}")
 # What doctor says in place of a command for a unit that does not exist.
 STOP = re.compile(r"stop and disable (\w+)")
+START = re.compile(r"\b((?:re)?start) vipgossipd(?= on (?:this host|each node|n\d))")
 RUN = re.compile(r"Run: ([^']+)$")
 SETTING = re.compile(r"[Ss]et (\w+) = (\S+?) in (?:/|vipgossip|the configuration of (\w+))")
 
@@ -52,6 +53,7 @@ class Person:
     def follow(self, sentence, reader):
         """Every command of the sentence, on the node that it names or on `reader`."""
         sentence = STOP.sub(r"run 'systemctl disable --now \1'", sentence)
+        sentence = START.sub(r"run 'systemctl \1 vipgossipd'", sentence)
         setting = SETTING.search(sentence)
         everywhere = "on every node" in sentence
         if setting:

@@ -143,8 +143,8 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
 
 /* --- remedies that depend on the deployment, doctor_finding.c --- */
 
-/* Guesses how the daemon would run on this host: in a container or not, and configured by a file or
- * by the environment. */
+/* Guesses how the daemon would run on this host: in a container, from its unit or otherwise, and
+ * configured by a file or by the environment. */
 void doctor_guess_deployment(struct doctor *doctor);
 /* Returns one of our commands in single quotes, as this host can run it. */
 struct advice_text doctor_quote(const struct doctor *doctor, struct advice_command command);

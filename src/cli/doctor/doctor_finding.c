@@ -86,7 +86,9 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
 void doctor_guess_deployment(struct doctor *doctor)
 {
     struct snapshot *ret = doctor->status;
+    char unit[DOCTOR_FILE_MAX];
 
+    ret->lacks_units = !doctor_has_systemd(doctor) || !doctor_read_unit(doctor, unit, sizeof(unit));
     ret->socket = doctor->socket;
     ret->config_file = doctor->file;
     ret->environment = doctor->file == NULL;
@@ -111,9 +113,7 @@ void doctor_remedy_sudo(const struct doctor *doctor, struct doctor_line *line)
 
 struct advice_text doctor_advise_start(const struct doctor *doctor)
 {
-    char unit[DOCTOR_FILE_MAX];
-
-    if (doctor->status->container || doctor_read_unit(doctor, unit, sizeof(unit)))
+    if (doctor->status->container || !doctor->status->lacks_units)
         return advice_start(doctor->status, ADVICE_HERE);
     return advice_format("run %s", doctor_quote(doctor, RUN_DAEMON(NULL)).text);
 }

@@ -92,12 +92,16 @@ void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-/* Advises the setting that raises a limit, under systemd or in a container. */
+/* Advises the setting that raises a limit. */
 static void advise_limit(const struct doctor *doctor, const char *in_unit, const char *in_container,
                          struct doctor_line *line)
 {
     if (doctor->status->container)
         doctor_remedy(line, "Recreate the container with '%s'", in_container);
+    else if (doctor->status->lacks_units)
+        doctor_remedy(line,
+                      "Set %s, or the same limit with ulimit, where vipgossipd is started; then %s",
+                      in_unit, doctor_advise_restart(doctor).text);
     else
         doctor_remedy(line, "Set %s with 'systemctl edit vipgossipd', then %s", in_unit,
                       doctor_advise_restart(doctor).text);
@@ -155,7 +159,6 @@ static void advise_memory_limit(const struct doctor *doctor, struct doctor_line 
     const unsigned long bytes = read_engine_limit(doctor, "Max locked memory") < MEMLOCK_USUAL_BYTES
                                     ? MEMLOCK_USUAL_BYTES
                                     : MEMLOCK_AMPLE_BYTES;
-    char unit[DOCTOR_FILE_MAX];
 
     if (is_in_user_namespace(doctor))
         doctor_remedy(line,
@@ -168,7 +171,7 @@ static void advise_memory_limit(const struct doctor *doctor, struct doctor_line 
                       "Recreate the container with '--ulimit memlock=%lu'; in a Compose or "
                       "stack file, give the service 'ulimits: {memlock: %lu}'",
                       bytes, bytes);
-    else if (doctor_read_unit(doctor, unit, sizeof(unit)))
+    else if (!doctor->status->lacks_units)
         doctor_remedy(line, "Set " MEMLOCK_IN_UNIT " with 'systemctl edit vipgossipd', then %s",
                       doctor_advise_restart(doctor).text);
     else

@@ -103,6 +103,12 @@ static void say_user_in_container(const struct report *report, const char *subje
                                     "`user`, which has no effect in a container");
 }
 
+/* Returns what the operator must run, so that `user` takes effect. */
+static const char *choose_way_to_users(const struct doctor *doctor)
+{
+    return doctor->status->lacks_units ? "vipgossip from its systemd units" : "'" SCRIPT_ENABLE "'";
+}
+
 /* This is only a warning, because the program may well work without its user. */
 static void say_no_socket(const struct report *report, const char *subject, const char *script,
                           const char *user)
@@ -114,9 +120,8 @@ static void say_no_socket(const struct report *report, const char *subject, cons
                  .text))
         return;
     doctor_remedy(report->line,
-                  "%s '" SCRIPT_ENABLE
-                  "' after any other fix, or remove `user` if the program needs no privileges",
-                  doctor_has_systemd(report->doctor) ? "Run" : "On a systemd host, run");
+                  "Run %s after any other fix, or remove `user` if the program needs no privileges",
+                  choose_way_to_users(report->doctor));
 }
 
 /* The checker cannot gain privileges, so sudo fails there whatever sudoers allows. */
@@ -130,10 +135,11 @@ static void say_sudo(const struct report *report, const char *subject, const cha
              "sudo cannot work, because a program without `user` cannot gain privileges"))
         return;
     doctor_remedy(
-        report->line, "%s, such as user = \"root\", and run '" SCRIPT_ENABLE "'",
+        report->line, "%s, such as user = \"root\", and run %s",
         strcmp(subject, "hook") == 0
             ? "Move the command without sudo to a notify section that has the user it needs"
-            : "Remove sudo from the command, give the section the user that it needs");
+            : "Remove sudo from the command, give the section the user that it needs",
+        choose_way_to_users(report->doctor));
 }
 
 static void say_program(const struct report *report, const char *subject,

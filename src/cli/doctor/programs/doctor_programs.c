@@ -246,6 +246,9 @@ static void say_failed(const struct doctor *doctor, const struct snapshot_check 
                    subject, detail);
         if (doctor->status->container)
             doctor_remedy(line, "Recreate the container with '--pid host'");
+        else if (doctor->status->lacks_units)
+            doctor_remedy(line, "Let vipgossipd see other users' processes, which the option "
+                                "hidepid of /proc prevents");
         else
             doctor_remedy(line,
                           "Remove ProtectProc= from the drop-ins that 'systemctl cat vipgossipd' "

@@ -173,34 +173,53 @@ struct advice_text advice_delete_address(const struct conf_address *address, con
     return advice_format("ip addr del %s dev %s", CONF_NETWORK_STRING(address), interface);
 }
 
-static struct advice_text advise_on_node(const struct snapshot *facts, const char *on_host,
-                                         const char *in_container, const char *node)
+/* One step, as it is worded for each kind of deployment. */
+struct wording {
+    const char *with_unit;
+    const char *without_unit;
+    const char *in_container;
+};
+
+static struct advice_text advise_on_node(const struct snapshot *facts, struct wording wording,
+                                         const char *node)
 {
-    return advice_format("%s on %s", facts->container ? in_container : on_host, node);
+    const char *on_host = facts->lacks_units ? wording.without_unit : wording.with_unit;
+
+    return advice_format("%s on %s", facts->container ? wording.in_container : on_host, node);
 }
 
 struct advice_text advice_restart(const struct snapshot *facts, const char *node)
 {
-    return advise_on_node(facts, "run 'systemctl restart vipgossipd'",
-                          "restart the vipgossip container", node);
+    static const struct wording wording = {"run 'systemctl restart vipgossipd'",
+                                           "restart vipgossipd", "restart the vipgossip container"};
+
+    return advise_on_node(facts, wording, node);
 }
 
 struct advice_text advice_start(const struct snapshot *facts, const char *node)
 {
-    return advise_on_node(facts, "run 'systemctl start vipgossipd'",
-                          "start the vipgossip container", node);
+    static const struct wording wording = {"run 'systemctl start vipgossipd'", "start vipgossipd",
+                                           "start the vipgossip container"};
+
+    return advise_on_node(facts, wording, node);
 }
 
 struct advice_text advice_disable(const struct snapshot *facts, const char *node)
 {
-    return advise_on_node(facts, "run 'systemctl disable --now vipgossipd'",
-                          "remove the vipgossip container", node);
+    static const struct wording wording = {"run 'systemctl disable --now vipgossipd'",
+                                           "stop and disable vipgossipd",
+                                           "remove the vipgossip container"};
+
+    return advise_on_node(facts, wording, node);
 }
 
 struct advice_text advice_log(const struct snapshot *facts, const char *node)
 {
-    return advise_on_node(facts, "read 'journalctl -u vipgossipd'",
-                          "read the container's log (docker logs, or docker service logs)", node);
+    static const struct wording wording = {
+        "read 'journalctl -u vipgossipd'", "read the log of vipgossipd",
+        "read the container's log (docker logs, or docker service logs)"};
+
+    return advise_on_node(facts, wording, node);
 }
 
 /* The status does not list the units, because the engine is not given their names. */
@@ -228,10 +247,9 @@ struct advice_text advice_unit_log(const char *error, const char *node)
 
 struct advice_text advice_apply(const struct snapshot *facts, const char *node)
 {
-    if (facts->environment)
-        return advise_on_node(facts, "run 'systemctl restart vipgossipd'",
-                              "recreate the vipgossip container", node);
-    if (facts->waits_for != NULL) /* cannot reload during startup */
+    if (facts->environment && facts->container)
+        return advice_format("recreate the vipgossip container on %s", node);
+    if (facts->environment || facts->waits_for != NULL) /* cannot reload during startup */
         return advice_restart(facts, node);
     return advice_run(facts, RUN_TOOL("reload"), node);
 }

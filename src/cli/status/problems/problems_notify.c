@@ -22,6 +22,11 @@ static void report_fault(const struct view *view, const struct snapshot_notify *
                         "make the script work without privileges, because `user` has no effect in "
                         "a container; then %s",
                         restart.text);
+    } else if (view->facts->lacks_units) {
+        problems_remedy(view,
+                        "make the script work without privileges, because `user` needs vipgossip's "
+                        "systemd units; then %s",
+                        restart.text);
     } else {
         problems_remedy(view, "run '" SCRIPT_ENABLE "' on %s, then %s to repeat the call",
                         view->self, restart.text);

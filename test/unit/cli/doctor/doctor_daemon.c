@@ -145,8 +145,11 @@ static void test_daemon_that_does_not_answer_is_told_from_one_that_does_not_run(
 {
     struct patient *patient = *state;
 
-    expect(patient, doctor_daemon, DOCTOR_WARN, "is not running", "run 'vipgossipd'");
     lay(patient, "/lib/systemd/system/vipgossipd.service", "[Service]\n");
+    doctor_guess_deployment(&patient->doctor);
+    expect(patient, doctor_daemon, DOCTOR_WARN, "is not running", "run 'vipgossipd -c");
+    lay_unit(patient, UNIT_DAEMON, "LoadState=loaded\nActiveState=inactive\n");
+    doctor_guess_deployment(&patient->doctor);
     expect(patient, doctor_daemon, DOCTOR_WARN, "is not running", "systemctl start vipgossipd");
     lay(patient, "/proc/66/comm", "vipgossipd\n");
     lay(patient, "/proc/66/status", "Name:\tvipgossipd\nState:\tZ (zombie)\n");
@@ -470,6 +473,8 @@ static void test_failed_checks_are_those_that_the_daemon_names(void **state)
                     "called worker\"}]}");
     expect(patient, doctor_checks, DOCTOR_FAIL, "for vipgossipd, although the process is running",
            "ProtectProc=");
+    patient->doctor.status->lacks_units = true;
+    expect(patient, doctor_checks, DOCTOR_FAIL, "although the process is running", "hidepid");
 }
 
 /* Makes the check run `program -0 argument`, and fail with that message. */

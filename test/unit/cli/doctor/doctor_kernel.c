@@ -25,8 +25,11 @@ static void test_a_host_is_told_to_change_the_shell_or_the_unit(void **state)
 
     answer(patient, "{\"memory_locked\":false}");
     lay(patient, "/proc/self/uid_map", "         0          0 4294967295\n");
+    lay(patient, "/run/systemd/system/other.service", "");
+    doctor_guess_deployment(&patient->doctor);
     expect(patient, doctor_limits, DOCTOR_WARN, PROBLEM, "'ulimit -l 8192'");
     lay(patient, "/lib/systemd/system/vipgossipd.service", "[Service]\n");
+    doctor_guess_deployment(&patient->doctor);
     expect(patient, doctor_limits, DOCTOR_WARN, PROBLEM, "LimitMEMLOCK=32M with 'systemctl edit");
 }
 

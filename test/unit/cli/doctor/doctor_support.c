@@ -29,6 +29,7 @@ int patient_set_up(void **state)
     struct conf *conf = &doctor->conf;
 
     assert_non_null(patient);
+    assert_int_equal(unsetenv("container"), 0); /* the tests may run in one */
     (void)strcpy(patient->root, "/tmp/vipgossip-doctor-XXXXXX");
     assert_non_null(mkdtemp(patient->root));
     patient->links[0] = (struct kernel_link){.ifindex = 1, .name = "lo", .up = true};
@@ -151,6 +152,25 @@ static void expect_advice_for_a_container(const struct patient *patient, doctor_
             fail_msg("a container is told: %s", line.remedy);
 }
 
+/* Repeats the check as on a host without systemd, unless the test has set one up. */
+static void expect_advice_without_systemd(const struct patient *patient, doctor_check *check)
+{
+    static struct doctor doctor;
+    struct doctor_line line = {0};
+
+    if (doctor_has_systemd(&patient->doctor))
+        return;
+    doctor = patient->doctor;
+    doctor.status = snapshot_parse(patient->doctor.status->json);
+    doctor_guess_deployment(&doctor);
+    problems_judge(doctor.status, &doctor.problems);
+    check(&doctor, &line);
+    problems_deinit(&doctor.problems);
+    snapshot_free(doctor.status);
+    if (strstr(line.remedy, "systemctl") != NULL || strstr(line.remedy, "journalctl") != NULL)
+        fail_msg("a host without systemd is told: %s", line.remedy);
+}
+
 void expect(const struct patient *patient, doctor_check *check, enum doctor_result result,
             const char *detail, const char *remedy)
 {
@@ -162,4 +182,5 @@ void expect(const struct patient *patient, doctor_check *check, enum doctor_resu
         fail_msg("%d '%s' '%s', and not %d '%s' '%s'", (int)line.result, line.detail, line.remedy,
                  (int)result, detail, remedy);
     expect_advice_for_a_container(patient, check);
+    expect_advice_without_systemd(patient, check);
 }

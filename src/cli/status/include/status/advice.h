@@ -66,7 +66,7 @@ struct advice_text advice_clear_failure(const struct snapshot *facts,
                                         const struct snapshot_check *check, const char *node);
 /* Advises the remaining steps of a migration from keepalived. */
 struct advice_text advice_migrate(const struct snapshot *facts);
-/* Returns "run 'systemctl restart vipgossipd' on NODE", or its equivalent for a container. */
+/* Returns "run 'systemctl restart vipgossipd' on NODE", or its equivalent without that unit. */
 struct advice_text advice_restart(const struct snapshot *facts, const char *node);
 struct advice_text advice_start(const struct snapshot *facts, const char *node);
 /* Advises stopping the daemon so that it stays stopped after a reboot. */

@@ -92,7 +92,7 @@ void doctor_guess_deployment(struct doctor *doctor)
     ret->socket = doctor->socket;
     ret->config_file = doctor->file;
     ret->environment = doctor->file == NULL;
-    /* `docker run IMAGE vipgossip doctor` makes this the container's first process. */
+    /* An image without our entrypoint may not set `container`. */
     ret->container = !doctor_has_systemd(doctor) &&
                      (ret->environment || getenv("container") != NULL || getpid() == 1 ||
                       doctor_find_process(doctor, "vipgossipd") == 1);

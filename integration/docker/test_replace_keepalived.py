@@ -11,7 +11,7 @@ import time
 
 import pytest
 
-from lab import artifacts, docker_hosts, http_client, pages, quick_start, watch
+from lab import artifacts, docker_hosts, http_client, pages, paths, quick_start, watch
 from lab.docker_hosts import TASK, VIP, until
 
 pytestmark = pytest.mark.docker
@@ -84,7 +84,7 @@ def pack_keepalived():
 
 
 class Site:
-    """node-1 is keepalived's master."""
+    """node-1 is keepalived's master at first."""
 
     def __init__(self, hosts, addresses):
         self.hosts, self.addresses = hosts, addresses
@@ -100,17 +100,56 @@ class Site:
                                          vip=VIP).encode())
         self.key = self.master.sh("docker run --rm vipgossip vipgossip keygen")
 
-    def paste(self, host, start):
-        """Runs the manual's block that begins so, with this host's priority."""
+    def paste(self, host, start, options=""):
+        """Runs the manual's block that begins so, with this host's priority and more options."""
         block = pages.block(PAGE, start)
         return host.sh(f"export VIPGOSSIP_KEY={self.key}\n" + block.replace(
             "PRIORITY=200", f"PRIORITY={PRIORITIES[host.name]}").replace(
-            "docker compose", "docker-compose"))
+            "docker compose", "docker-compose").replace(
+            "==node-1", f"=={self.master.name}").replace(" -e VIPGOSSIP_KEY ",
+                                                         f" -e VIPGOSSIP_KEY {options} "))
 
-    def start_vipgossip(self, host, way):
+    def start_vipgossip(self, host, way, options=""):
         self.paste(host, {"file": "mkdir -p /etc/vipgossip && (umask 077; echo \"$VIPGOSSIP_KEY",
                           "variables": "docker run -d --name vipgossip --restart=always "
-                                       "--net=host --cap-add=NET_ADMIN"}[way])
+                                       "--net=host --cap-add=NET_ADMIN"}[way], options)
+
+    def use_nopreempt(self):
+        for host in self.hosts.all:
+            host.sh("sed -i '/state BACKUP/a nopreempt' /etc/keepalived/keepalived.conf")
+
+    def fail_over_to_lower_priority(self):
+        """Restarts keepalived's master, which is a backup afterwards."""
+        self.master.sh("docker stop $(docker ps -q -f name=keepalived)")
+        self.master, self.backup = self.backup, self.master
+        self.wait_served(self.master)
+        self.backup.sh("docker start keepalived", check=False)  # a swarm does that itself
+        wait(lambda: "BACKUP STATE" in self.backup.sh(
+            "docker logs $(docker ps -q -f name=keepalived) 2>&1", check=False), "it is a backup")
+
+    def wait_holder(self, container="vipgossip"):
+        wait(lambda: status(self.backup, container)["vips"][0]["holder"], "the VIP has a holder")
+
+    def assert_stays(self, switch):
+        since_ns = time.monotonic_ns()
+        self.assert_harmless(switch)
+        assert self.served_by() == self.master.name
+        spans = self.addresses.intervals(VIP).get(self.backup.host.name, [])
+        assert not [span for span in spans if span[1] > since_ns], "the backup has had the VIP"
+
+    def create_service(self):
+        """Makes a swarm of the hosts, with a proxy and keepalived. node-1 is a manager."""
+        for host in self.hosts.all:
+            self.hosts.join(host)
+        self.master.sh(docker_hosts.PROXY.format(SERVICE))
+        self.master.sh(CREATE_OLD)
+        self.master.sh("cat >stack.yml", artifacts.stack().read_bytes())
+        self.wait_served(self.master)
+        wait(lambda: not self.backup.holds(), "keepalived has one master")
+
+    def deploy_stack(self):
+        setup = quick_start.blocks("Quick start on a Docker Swarm")[0]
+        self.hosts.all[0].sh(setup.replace(quick_start.VIP, VIP))
 
     def serve(self, start_keepalived):
         for host in self.hosts.all:
@@ -129,7 +168,8 @@ class Site:
         """Step 2 of the manual."""
         def is_ready(view):
             return view and [node["state"] for node in view["nodes"]] == ["alive"] * 2 and \
-                all(check["ok"] for check in view["checks"]) and view["status"] == "critical" and \
+                all(check["ok"] for check in view["checks"]) and \
+                view["problem_codes"] == ["address_added_locally"] and \
                 view["vips"][0]["taken_on"] in ([self.master.name], [self.master.address])
         for host in self.hosts.all:
             wait(lambda: is_ready(status(host, container)), f"{host.name} lists the other node")
@@ -215,6 +255,28 @@ def test_the_procedure_switches_fails_over_and_goes_back(site, way):
     assert site.addresses.dual_ms(VIP, since_ns) == 0
 
 
+@pytest.mark.parametrize("way", FAILOVER_SECONDS)
+@pytest.mark.two_holders("the kernel of a host without power")
+def test_the_vip_stays_on_a_master_of_lower_priority_under_nopreempt(site, way):
+    site.use_nopreempt()
+    site.serve(lambda host: host.sh(RUN_OLD))
+    site.fail_over_to_lower_priority()
+
+    def switch():
+        for host in site.hosts.all:
+            site.start_vipgossip(host, way, "-e VIPGOSSIP_PREEMPT=no")
+        site.wait_ready()
+        site.paste(site.backup, "# Only with nopreempt or a database, on each backup:")
+        for host in site.backup, site.master:
+            site.paste(host, "docker update --restart=no")
+        site.wait_holder()
+        site.paste(site.backup, "# On each backup that you have drained")
+        site.wait_ok()
+
+    site.assert_stays(switch)
+    site.assert_fails_over(FAILOVER_SECONDS[way])
+
+
 @pytest.mark.parametrize("first", ("master", "backup"))
 @pytest.mark.two_holders("keepalived on the backup takes over from the killed master")
 def test_a_container_that_replaces_a_killed_keepalived_deletes_its_address(site, first):
@@ -228,6 +290,8 @@ def test_a_container_that_replaces_a_killed_keepalived_deletes_its_address(site,
                 wait(site.backup.holds, "keepalived's backup has taken over")
             wait(lambda: status(host, "vipgossip"), "the daemon runs")
         site.wait_ok()
+        # The client may still use the MAC address of the host whose leftover was deleted last.
+        wait(site.served_by, "the client is served")
 
     assert site.outage("the switch", replace) <= 2 * SWITCH_SECONDS
     site.assert_fails_over(FAILOVER_SECONDS["variables"])
@@ -269,17 +333,10 @@ def test_compose_replaces_the_image_in_place(site):
 
 def test_the_stack_replaces_a_swarm_service_and_goes_back(site):
     manager = site.master
-    for host in site.hosts.all:
-        site.hosts.join(host)
-    manager.sh(docker_hosts.PROXY.format(SERVICE))
-    manager.sh(CREATE_OLD)
-    manager.sh("cat >stack.yml", artifacts.stack().read_bytes())
-    site.wait_served(site.master)
-    wait(lambda: not site.backup.holds(), "keepalived has one master")
+    site.create_service()
 
     def switch():
-        setup = quick_start.blocks("Quick start on a Docker Swarm")[0]
-        manager.sh(setup.replace(quick_start.VIP, VIP))
+        site.deploy_stack()
         site.wait_ready(TASK)
         site.paste(manager, "docker service update")
         site.wait_ok(TASK)
@@ -293,3 +350,49 @@ def test_the_stack_replaces_a_swarm_service_and_goes_back(site):
 
     site.assert_harmless(switch)
     assert site.outage("going back", go_back) <= 2 * BACK_SECONDS
+
+
+def test_the_stack_keeps_the_vip_on_a_master_of_lower_priority_under_nopreempt(site):
+    site.use_nopreempt()
+    site.create_service()
+    site.fail_over_to_lower_priority()
+
+    def switch():
+        site.deploy_stack()
+        site.wait_ready(TASK)
+        site.paste(site.backup, "# Only with nopreempt or a database, on each backup of the swarm")
+        site.paste(site.hosts.all[0], "docker service update")
+        site.wait_holder(TASK)
+        site.paste(site.backup, "# On each backup of the swarm that you have drained")
+        site.wait_ok(TASK)
+
+    site.assert_stays(switch)
+
+
+def test_each_replacement_for_a_probe_follows_a_service(site):
+    section = (paths.ROOT / PAGE).read_text().partition("### What a script lacks in the image")[2]
+    probes = re.findall(r"^\| `(\w+).*?` \| .* \| `(.*?)`.* \|$", section, re.M)
+    checks = {name: line.replace("URL", "http://127.0.0.1/").replace("haproxy", "docker-proxy")
+              for name, line in probes}
+    assert list(checks) == ["pgrep", "nc", "netstat", "wget"]
+    checks["netstat"] += " | grep -q ':80 '"
+    checks["unchanged"] = "netstat -p"
+    host = site.master
+    host.sh("docker run -d --name proxy -p 80:80 localhost:0/proxy")
+    host.sh(f"mkdir /etc/vipgossip; cd /etc/vipgossip; umask 077; echo {site.key} >cluster.key; "
+            "cat >vipgossip.conf", "\n".join([
+                'cluster = "c"', f'vip "web" {{ address = "{VIP}" }}',
+                *(f'check "{name}" {{ exec = {{"/bin/sh", "-c", "{line}"}} user = "root" }}'
+                  for name, line in checks.items())]).encode())
+    host.sh("docker run -d --name vipgossip --net=host --pid=host --cap-add=NET_ADMIN "
+            "-v /etc/vipgossip:/etc/vipgossip:ro vipgossip")
+
+    def results():
+        view = status(host, "vipgossip") or {"checks": []}
+        return {check["name"]: check["ok"] for check in view["checks"]}
+
+    wait(lambda: results() == {name: name != "unchanged" for name in checks}, "the probes pass")
+    said = host.sh("docker exec vipgossip sh -c 'vipgossip status; vipgossip doctor'", check=False)
+    assert "invalid option -- 'p'" in said and "systemctl" not in said and ".socket" not in said
+    host.sh("docker rm -f proxy")
+    wait(lambda: results() == dict.fromkeys(checks, False), "all fail without the service")

@@ -70,13 +70,27 @@ static bool holds_any(const struct core *core, uint64_t vips)
     return false;
 }
 
+/* Is preempt_delay running? A restart by an unsteady check must not hold back a failover, so it
+ * does not count beside a holder with a failed check [SPEC R53]. */
+static bool is_delayed(const struct core *core, uint8_t vip)
+{
+    const struct arbiter *arbiter = &core->arbiters[vip];
+    if (!mono_reached(core->now, arbiter->ready_at))
+        return true;
+    if (mono_reached(core->now, arbiter->steady_at))
+        return false;
+    const uint8_t holder = election_holder(core, vip);
+    return holder == NODE_NONE || holder == core->config.self ||
+           !members_has_failed_check(core, holder);
+}
+
 static void add_fitness(const struct core *core, uint8_t vip, struct group_fitness *sum)
 {
     sum->is_healthy &= health_vip_is_ok(core, vip) && !tenancy_is_degraded(core, vip);
     sum->lacks_role |= health_lacks_role(core, vip) || tenancy_lacks_container(core, vip);
     sum->is_drained |= (core->drained_vips & BIT(vip)) != 0;
     sum->is_drained_in_swarm |= health_swarm_is(core, vip, AVAILABILITY_DRAINED);
-    sum->is_delayed |= !mono_reached(core->now, core->arbiters[vip].ready_at);
+    sum->is_delayed |= is_delayed(core, vip);
 }
 
 struct group_fitness group_fitness(const struct core *core, uint8_t vip)

@@ -17,18 +17,24 @@
 #include "membership/members.h"
 #include "quorum/quorum.h"
 
-void vip_start_delay(struct core *core, uint8_t vip)
+static struct mono end_of_new_delay(const struct core *core, uint8_t vip)
 {
-    core->arbiters[vip].ready_at = mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
+    return mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
 }
 
-/* Is the delay running, while another node holds the VIP and has no failed check? Beside any other
- * holder, an unsteady service may be the better one. */
+void vip_start_delay(struct core *core, uint8_t vip)
+{
+    core->arbiters[vip].ready_at = end_of_new_delay(core, vip);
+}
+
+/* Is the delay running, while another node holds the VIP and has no failed check? */
 static bool may_prolong_delay(const struct core *core, uint8_t vip)
 {
+    const struct arbiter *arbiter = &core->arbiters[vip];
     const uint8_t holder = election_holder(core, vip);
-    return !mono_reached(core->now, core->arbiters[vip].ready_at) && holder != NODE_NONE &&
-           holder != core->config.self && !members_has_failed_check(core, holder);
+    return !mono_reached(core->now, mono_max(arbiter->ready_at, arbiter->steady_at)) &&
+           holder != NODE_NONE && holder != core->config.self &&
+           !members_has_failed_check(core, holder);
 }
 
 /* While spreading, the delays start together. Otherwise this node would take another VIP as its
@@ -44,7 +50,7 @@ void vip_prolong_delays(struct core *core, uint8_t check)
         }
     }
     EACH_BIT (vip, checked != 0 && core->spread.is_active ? waiting : checked)
-        vip_start_delay(core, vip);
+        core->arbiters[vip].steady_at = end_of_new_delay(core, vip);
 }
 
 static void init(struct core *core, uint8_t vip)
@@ -92,8 +98,9 @@ void vip_reload(struct core *core, const struct core_reload *reload)
             continue;
         }
         struct arbiter *arbiter = &core->arbiters[vip];
-        uint64_t delay_ns = core->config.vips[vip].preempt_delay_ns; /* it may be shorter now */
-        arbiter->ready_at = mono_min(arbiter->ready_at, mono_add(core->now, delay_ns));
+        const struct mono latest = end_of_new_delay(core, vip); /* it may be shorter now */
+        arbiter->ready_at = mono_min(arbiter->ready_at, latest);
+        arbiter->steady_at = mono_min(arbiter->steady_at, latest);
         forget_nodes(arbiter, reload);
         preserve_reload(core, vip, reload->nodes);
     }

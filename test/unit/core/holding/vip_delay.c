@@ -190,6 +190,34 @@ static void test_a_failed_check_on_the_holder_lets_the_delay_end(void **state)
     ASSERT_RETURNS_AFTER(ALL, DELAY_MS / 4 - check.fall * STEP_MS);
 }
 
+/* The first delay has ended long ago, and only the restarts hold A back. */
+static void prolong_delay(void)
+{
+    start_preferred_last();
+    for (unsigned count = 0; count < 4; count++) {
+        hiccup();
+        cluster_run(cluster, MS(DELAY_MS / 4));
+    }
+    assert_int_equal(vips_on(cluster, A), 0);
+}
+
+static void test_earlier_restarts_do_not_count_once_a_check_fails_on_the_holder(void **state)
+{
+    (void)state;
+    prolong_delay();
+    fail_check(B);
+    ASSERT_RETURNS_AFTER(ALL, 0);
+}
+
+static void test_a_reload_shortens_a_restarted_delay(void **state)
+{
+    (void)state;
+    prolong_delay();
+    undelayed = ALL;
+    assert_true(cluster_reload(cluster, A));
+    assert_in_range(time_return_ms(ALL), 0, DELAY_MS / 4);
+}
+
 static void test_a_failed_run_on_the_holder_itself_restarts_nothing(void **state)
 {
     (void)state;
@@ -302,6 +330,8 @@ int main(void)
         TEST(test_a_delay_that_has_ended_does_not_start_again),
         TEST(test_a_role_check_and_one_without_a_weight_restart_nothing),
         TEST(test_a_failed_check_on_the_holder_lets_the_delay_end),
+        TEST(test_earlier_restarts_do_not_count_once_a_check_fails_on_the_holder),
+        TEST(test_a_reload_shortens_a_restarted_delay),
         TEST(test_a_failed_run_on_the_holder_itself_restarts_nothing),
         TEST(test_a_restarted_delay_holds_back_no_failover_drain_or_take),
         TEST(test_a_restarted_delay_holds_back_no_failover_by_weight),

@@ -47,6 +47,7 @@ class StartupDelay(Delays):
         stopper = self.TOP.replace("killall -0 haproxy", "systemctl stop keepalived")
         said = self.convert(1, stopper + web(self.WEIGHTED))
         self.assertIn("Delete this check's weight", said)
+        self.assertIn("If you keep the weight", said)
         self.assertEqual(delays_of(said), ["34s"])
 
     def test_a_shared_result_has_the_delay_of_the_preferred_node(self):
@@ -56,11 +57,12 @@ class StartupDelay(Delays):
     def test_the_note_says_where_the_delay_has_gone(self):
         added = "vrrp_startup_delay: added to the preempt_delay"
         slept = "'When a host boots' in docs/KEEPALIVED.md, with: ExecStart=/bin/sleep 30\n"
+        dropped = "not converted for a VIP that does not preempt"
         for text, wanted in ((web(), [added]), (web(self.WEIGHTED), [slept]),
                              (web(self.WEIGHTED) + self.SECOND, [added, slept]),
-                             (web("nopreempt"), ["no VIP preempts"])):
+                             (web("nopreempt"), [dropped])):
             said = self.convert(1, self.TOP + text)
-            self.assertEqual([one for one in (added, slept, "no VIP preempts") if one in said],
+            self.assertEqual([one for one in (added, slept, dropped) if one in said],
                              wanted)
         self.assertIn("no fixed time", self.convert(1, defaults("vrrp_startup_delay x") + web()))
         self.convert(0, defaults("vrrp_startup_delay 0") + web())
@@ -80,6 +82,7 @@ class StartupDelay(Delays):
             said = self.convert(1, self.TOP + web(self.WEIGHTED + script))
             self.assertEqual(delays_of(said), [wanted])
             self.assertEqual("despite the weight" in said, wanted == "34s")
+            self.assertEqual("left out of preempt_delay" in said, wanted == "4s")
 
 
 class Preemption(Delays):

@@ -106,7 +106,8 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (%s)", text, interface,
                    daemon, describe_pid(pid).text);
         doctor_remedy(line,
-                      "If %s has other work, only remove the VIP from its configuration. Otherwise "
+                      "If %s has other work, only remove the VIP from its configuration on every "
+                      "host, and here last. Otherwise "
                       "stop it on all other hosts first, or one of them takes over; then %s here, "
                       "and run %s again",
                       daemon, doctor_advise_disable(doctor, daemon).text,

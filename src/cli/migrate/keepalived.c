@@ -243,9 +243,10 @@ static bool accept_addresses(const struct conf *conf, FILE *err)
         "keepalived (pid %ld) reads %s, and none of its addresses is in " CONF_FILE_DEFAULT
         ". Stopping "
         "keepalived would leave them unserved.\n"
-        "If the wrong file was converted, run 'vipgossip import >" CONF_FILE_DEFAULT "'.\n"
-        "If keepalived is to keep its addresses, skip the migration, and run 'systemctl enable "
-        "--now vipgossipd'.\n"
+        "If the wrong file was converted, save a copy of your edits, and run 'vipgossip import "
+        ">" CONF_FILE_DEFAULT "'.\n"
+        "If keepalived is to keep its addresses, do not migrate, but set up vipgossip as on a new "
+        "host.\n"
         "If no client uses those addresses, stop keepalived yourself, on the backups first.",
         owners->foreign, file);
 }

@@ -40,10 +40,12 @@ vrrp_instance web {{
 }}
 """
 # The file in its argument makes every run fail, and the one that ends in .once a single run. While
-# the one that ends in .loop exists, every second run fails.
+# the one that ends in .loop exists, the service is up for as many milliseconds after each failure.
 CHECK = """#!/bin/sh
 ! rm "$1.once" 2>/dev/null && [ ! -e "$1" ] || exit 1
-[ ! -e "$1.loop" ] || touch "$1.once"
+up=$(cat "$1.loop" 2>/dev/null) || exit 0
+now=$(date +%s%3N) started=$(cat "$1.started" 2>/dev/null)
+[ $((now - ${started:-0})) -lt "$up" ] || { echo "$now" >"$1.started"; exit 1; }
 """
 CRASH_LOOP_SECONDS = 30
 TRACK = "track_script {\nservice\n}\n"
@@ -230,8 +232,9 @@ def test_a_brief_fault_moves_the_vip_no_more_often_than_under_keepalived(stack, 
     timing.assert_below(new * 1000, (old + settings.get("interval", 1)) * 1000)
 
 
-def begin_crash_loop(pair):
-    (pair.directory / "n1.fails.loop").touch()
+def begin_crash_loop(pair, interval):
+    """Every second run fails, but a rerun just after a success passes too."""
+    (pair.directory / "n1.fails.loop").write_text(str(interval * 1500))
     pair.flag("n1").unlink()
 
 
@@ -244,7 +247,7 @@ def test_a_host_in_a_crash_loop_does_not_get_the_vip_back(stack, interval):
     seconds_until("n2", pairs, break_script)
     watches = [stack.enter_context(contextlib.closing(watch.Watch(pair.net))) for pair in pairs]
     for pair in pairs:
-        begin_crash_loop(pair)
+        begin_crash_loop(pair, interval)
     time.sleep(CRASH_LOOP_SECONDS)
     assert [sum(map(len, seen.intervals(cluster.VIP).values())) - 1 for seen in watches] == [0, 0]
     old, new = seconds_until("n1", pairs, lambda pair: (pair.directory / "n1.fails.loop").unlink())

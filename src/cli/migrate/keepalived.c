@@ -238,17 +238,16 @@ static bool accept_addresses(const struct conf *conf, FILE *err)
     if (owners->may_have_vip || owners->foreign == 0)
         return true;
     survey_find_file("", owners->foreign, file);
-    return CLI_FAIL(
-        false, err,
-        "keepalived (pid %ld) reads %s, and none of its addresses is in " CONF_FILE_DEFAULT
-        ". Stopping "
-        "keepalived would leave them unserved.\n"
-        "If the wrong file was converted, save a copy of your edits, and run 'vipgossip import "
-        ">" CONF_FILE_DEFAULT "'.\n"
-        "If keepalived is to keep its addresses, do not migrate, but set up vipgossip as on a new "
-        "host.\n"
-        "If no client uses those addresses, stop keepalived yourself, on the backups first.",
-        owners->foreign, file);
+    return CLI_FAIL(false, err,
+                    "keepalived (pid %ld) reads %s, and none of its addresses is in %s. Stopping "
+                    "keepalived would leave them unserved.\n"
+                    "If the wrong file was converted, save a copy of your edits, and run "
+                    "'vipgossip import >%s'.\n"
+                    "If keepalived is to keep its addresses, do not migrate, but set up vipgossip "
+                    "as on a new host.\n"
+                    "If no client uses those addresses, stop keepalived yourself, on the backups "
+                    "first.",
+                    owners->foreign, file, CONF_FILE_DEFAULT, CONF_FILE_DEFAULT);
 }
 
 bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)

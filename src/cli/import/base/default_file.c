@@ -16,11 +16,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define FILE_NAME "/keepalived.conf"
-#define LOCAL_FILE \
-    "/usr/local" DEFAULT_FILE_USUAL /* of a build from source with the default prefix */
-#define SNAP_FILE "/usr" DEFAULT_FILE_USUAL
-#define SNAP_DATA "/var/snap/keepalived" /* exists while the snap is installed */
+#define FILE_NAME  "/keepalived.conf"
+#define LOCAL_FILE "/usr/local" DEFAULT_FILE_USUAL /* of a build from source, by default */
+#define SNAP_FILE  "/usr" DEFAULT_FILE_USUAL
+#define SNAP_DATA  "/var/snap/keepalived" /* exists while the snap is installed */
 
 /* Returns -1 if there is no such file. */
 static off_t find_size(const char *root, const char *path)

@@ -22,8 +22,7 @@ struct running_option {
 /* Returns true if the command line of a process has this option, which takes no value. */
 bool running_has_flag(const char *root, long pid, const struct running_option *flag);
 
-/* Copies the option's last value from the command line of a process. Returns false if it has none.
- */
+/* Copies the option's last value from a process's command line. Returns false if it has none. */
 bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,
                          size_t size);
 

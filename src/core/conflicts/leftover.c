@@ -28,7 +28,7 @@
 /* The time between probes while the kernel replies, or while silence would prove nothing. */
 #define SLOW_SPACING_NS (500 * NS_PER_MS)
 
-/* The keeper reports a host's frames at a limited rate. */
+/* The shortest wait after a reply, so that a short interval does not flood the link. */
 #define AFTER_REPLY_MIN_NS (50 * NS_PER_MS)
 
 /* Probes become slow after this many attempts in which no other host replied either. */

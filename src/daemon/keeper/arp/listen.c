@@ -156,12 +156,19 @@ static bool is_ignored_mac(const struct keeper *keeper, const uint8_t *mac)
     return sibling_has_mac(keeper, mac);
 }
 
+/* Does an earlier report hold back the next one? Each probe lifts the limit, because the engine
+ * considers an address free if its probes seem unanswered [SPEC R49, R66]. */
+static bool is_limited(const struct keeper *keeper, unsigned vip, uint64_t reported_ns)
+{
+    return reported_ns > keeper->probes.sent_ns[vip] &&
+           clock_now_ns() - reported_ns < REPORT_EVERY_NS;
+}
+
 /* Rate-limits reports per MAC address. A second IP address from the same MAC is reported at once;
  * otherwise the engine would defend only the first. */
-static bool may_report(struct conflict_report slots[static LISTEN_SLOTS], const uint8_t *mac,
-                       uint16_t index)
+static bool may_report(struct keeper *keeper, unsigned vip, const uint8_t *mac, uint16_t index)
 {
-    const uint64_t now_ns = clock_now_ns();
+    struct conflict_report *slots = keeper->listen.conflicts[vip];
     struct conflict_report *slot = &slots[0];
 
     for (unsigned i = 0; i < LISTEN_SLOTS; i++) {
@@ -172,14 +179,14 @@ static bool may_report(struct conflict_report slots[static LISTEN_SLOTS], const 
         if (slots[i].reported_ns < slot->reported_ns)
             slot = &slots[i];
     }
-    if (slot->reported_ns != 0 && now_ns - slot->reported_ns < REPORT_EVERY_NS) {
+    if (is_limited(keeper, vip, slot->reported_ns)) {
         const bool is_second = memcmp(slot->mac, mac, FRAME_MAC_BYTES) == 0 &&
                                slot->index != index && !slot->has_second;
 
         slot->has_second |= is_second;
         return is_second;
     }
-    *slot = (struct conflict_report){.reported_ns = now_ns, .index = index};
+    *slot = (struct conflict_report){.reported_ns = clock_now_ns(), .index = index};
     memcpy(slot->mac, mac, FRAME_MAC_BYTES);
     return true;
 }
@@ -237,7 +244,7 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
         keeper->vips[entry->vip].is_contradicted = true;
     if (frame_may_be_reply(binding))
         probe_note_reply(keeper, entry->vip);
-    if (!may_report(keeper->listen.conflicts[entry->vip], mac, entry->index))
+    if (!may_report(keeper, entry->vip, mac, entry->index))
         return;
     message.vip = entry->vip;
     message.address = entry->index;

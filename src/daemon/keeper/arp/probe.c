@@ -74,7 +74,7 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank, const uint8_t
     keeper->probes.needs_unicast[section->address_first] = false;
     if (section->mode == CONF_QUORUM)
         keeper->probes.proxy_end_ns[vip] = 0; /* every reply of that kernel must count */
-    keeper->probes.reply_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;
+    keeper->probes.sent_ns[vip] = clock_now_ns();
     if (section->mode == CONF_QUORUM || address->family == AF_INET6)
         switch_port_probe_vip(keeper, interfaces_of_vip(keeper, vip), &probe);
     else
@@ -118,7 +118,9 @@ void probe_start_one(struct keeper *keeper, unsigned vip, uint16_t index)
 
 bool probe_is_pending(const struct keeper *keeper, unsigned vip)
 {
-    return clock_now_ns() < keeper->probes.reply_end_ns[vip];
+    const uint64_t sent_ns = keeper->probes.sent_ns[vip];
+
+    return sent_ns != 0 && clock_now_ns() - sent_ns < PROBE_REPLY_NS;
 }
 
 bool probe_confirm(struct keeper *keeper, const struct lookup_entry *entry,
@@ -203,7 +205,7 @@ void probe_step(struct keeper *keeper, unsigned vip)
     for (; count + SENDER_FRAMES_MAX <= PACKET_FRAMES_MAX && next < end; next++)
         if (keeper->addresses[section->address_first + next].other_interface == 0)
             count += build_probe(keeper, vip, section->address_first + next, &frames[count]);
-    keeper->probes.reply_end_ns[vip] = clock_now_ns() + PROBE_REPLY_NS;
+    keeper->probes.sent_ns[vip] = clock_now_ns();
     if (clock_now_ns() - keeper->probes.began_ns[vip] >= PROBE_REPLY_NS)
         keeper->probes.began_ns[vip] = clock_now_ns();
     const int result = switch_port_send(keeper, interface, frames, count);

@@ -17,7 +17,7 @@ struct probes {
      * in its place; otherwise 0. */
     uint16_t verified_address[VIPS_MAX];
     uint64_t began_ns[VIPS_MAX];            /* time of the oldest outstanding probe */
-    uint64_t reply_end_ns[VIPS_MAX];        /* when the newest probe times out */
+    uint64_t sent_ns[VIPS_MAX];             /* time of the newest probe; 0: none */
     uint64_t proxy_end_ns[VIPS_MAX];        /* until then, a reply may be an unknown proxy's */
     bool is_unanswered[VIPS_MAX];           /* the last verification has had no reply */
     uint8_t attempt[VIPS_MAX];              /* of the last duplicate test or verification */

@@ -104,7 +104,7 @@ static enum probe step_probes(struct core *core, uint8_t vip)
     if (arbiter->answered) { /* the foreign host still has the address: start over */
         arbiter->answered = false;
         arbiter->probe_rounds = 0;
-        arbiter->probe_next = mono_add(core->now, PROBE_QUICKLY_NS);
+        arbiter->probe_next = mono_add(core->now, probe_spacing(core, vip));
     }
     if (!mono_reached(core->now, arbiter->probe_next))
         return PROBE_RUNS;

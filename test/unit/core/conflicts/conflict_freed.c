@@ -82,6 +82,23 @@ static void test_it_waits_until_the_address_is_really_gone(void **unused)
     free(core);
 }
 
+/* Faster probes would exceed a switch's limit on ARP packets. */
+static void test_replies_do_not_hurry_the_probes_of_a_node_that_has_heard_no_peer(void **unused)
+{
+    (void)unused;
+    struct core *core = refrain();
+    core->peer_heard = false;
+    step(core, 0, freed);
+    run(core, NS_PER_MS);
+    assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
+    step(core, 0, frame);
+    run(core, 49 * NS_PER_MS);
+    assert_int_equal(core->arbiters[0].probe_rounds, 0);
+    run(core, 2 * NS_PER_MS);
+    assert_int_equal(core->arbiters[0].probe_rounds, 1);
+    free(core);
+}
+
 /* A goodbye that is followed by nothing, or that nobody meant. */
 static void test_a_host_that_stays_is_left_alone(void **unused)
 {
@@ -162,6 +179,7 @@ int main(void)
         cmocka_unit_test(test_without_a_goodbye_it_asks_every_second),
         cmocka_unit_test(test_frames_of_a_known_holder_prolong_no_fault),
         cmocka_unit_test(test_it_waits_until_the_address_is_really_gone),
+        cmocka_unit_test(test_replies_do_not_hurry_the_probes_of_a_node_that_has_heard_no_peer),
         cmocka_unit_test(test_a_host_that_stays_is_left_alone),
         cmocka_unit_test(test_a_holder_does_not_care),
         cmocka_unit_test(test_others_that_have_seen_it_make_nobody_name_it_again),

@@ -18,7 +18,7 @@ def release_advert(address):
     return head + struct.pack("!H", frames.checksum(head + bytes(2) + body)) + body
 
 
-@timing.sensitive()
+@timing.sensitive(stall_ms=30)  # a claim after a release waits that long for replies
 def test_a_host_that_was_heard_just_before_its_release_keeps_the_vip_while_it_answers(make_cluster):
     """The keeper limits its reports of a host, and that must not hide the replies to a claim."""
     cluster = make_cluster(1)
@@ -27,6 +27,7 @@ def test_a_host_that_was_heard_just_before_its_release_keeps_the_vip_while_it_an
     cluster.start()
     cluster.wait_until(lambda: (cluster["n1"].vip() or {}).get("state") == "fault",
                        "n1 is in fault")
+    cluster["n1"].prioritize_keeper()
     with foreign.ns.inside():
         arp = frames.open_raw("eth0")
         vrrp = socket.socket(socket.AF_INET, socket.SOCK_RAW, VRRP_PROTOCOL)

@@ -188,13 +188,17 @@ class Vipgossip(Daemon):
     def engine_pid(self):
         return self.pid_of("engine")
 
-    def freeze_engine(self) -> None:
-        """The keeper's deadline is the moment of the failover, so any wait for a processor is an
-        overlap. Other tests cause such waits, and the witness of stalls does not see them, so the
-        keeper gets real-time priority where that is allowed."""
+    def prioritize_keeper(self) -> None:
+        """Gives the keeper real-time priority where that is allowed. Other tests make it wait for a
+        processor, and the witness of stalls does not see such waits."""
         if keeper := self.keeper_pid():
             with contextlib.suppress(PermissionError):
                 os.sched_setscheduler(keeper, os.SCHED_RR, os.sched_param(1))
+
+    def freeze_engine(self) -> None:
+        """The keeper's deadline is the moment of the failover, so any wait for a processor is an
+        overlap."""
+        self.prioritize_keeper()
         network.kill([self.engine_pid()], signal.SIGSTOP)
 
     def wake_engine(self) -> None:

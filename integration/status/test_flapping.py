@@ -20,8 +20,8 @@ def wait_faults(cluster, name, count):
 def test_a_vip_that_another_program_moves_before_any_node_has_held_it_is_not_flapping(make_cluster):
     """keepalived does that in a migration. n1 tries again after each move, and fails.
 
-    n2 runs no daemon. It would claim while n1 is in fault, and a move just after its last probe
-    would give it the VIP."""
+    Only n1 runs. A daemon on n2 would claim while n1 is in fault, and a move just after its last
+    probe would give it the VIP."""
     cluster = make_cluster(2)
     master, backup = (cluster.net.hosts[name].ns for name in ("n1", "n2"))
     master.ip(f"address add {ADDRESS}")

@@ -33,8 +33,8 @@
 #define READS_MAX      64
 #define FLOOD_PAUSE_NS (5 * NS_PER_MS)
 
-/* Minimum interval between reports of one MAC address. Announcements are at least 50 ms apart, and
- * a holder may have to answer each one with its own [SPEC R78]. */
+/* Minimum interval between reports of one MAC address; see is_limited(). Announcements are at least
+ * 50 ms apart, and a holder may have to answer each one with its own [SPEC R78]. */
 #define REPORT_EVERY_NS (30 * NS_PER_MS)
 
 /* Delay after a socket could not be opened. */
@@ -156,8 +156,8 @@ static bool is_ignored_mac(const struct keeper *keeper, const uint8_t *mac)
     return sibling_has_mac(keeper, mac);
 }
 
-/* Does an earlier report hold back the next one? Each probe lifts the limit, because the engine
- * considers an address free if its probes seem unanswered [SPEC R49, R66]. */
+/* Does an earlier report hold back the next one? Each round of probes lifts the limit, because the
+ * engine considers an address free if its probes seem unanswered [SPEC R49, R66]. */
 static bool is_limited(const struct keeper *keeper, unsigned vip, uint64_t reported_ns)
 {
     return reported_ns > keeper->probes.sent_ns[vip] &&

@@ -80,7 +80,7 @@ static void test_one_probe_does_not_end_the_limit_for_later_frames(void **state)
     leave_cable(fixture);
 }
 
-static void test_a_frame_after_any_probe_is_reported_despite_a_recent_report(void **state)
+static void test_a_frame_after_a_probe_is_reported_despite_a_recent_report(void **state)
 {
     struct fixture *fixture = on_cable(state);
     struct keeper *keeper = fixture->keeper;
@@ -101,7 +101,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         IN_NAMESPACE(test_one_probe_does_not_end_the_limit_for_later_frames),
-        IN_NAMESPACE(test_a_frame_after_any_probe_is_reported_despite_a_recent_report),
+        IN_NAMESPACE(test_a_frame_after_a_probe_is_reported_despite_a_recent_report),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -109,6 +109,15 @@ def prepare(hosts):
         print(host.shell("vipgossip migrate prepare </root/cluster.key"))
 
 
+def assert_migrated(cluster, hosts):
+    """Status is OK, and keepalived has stopped. `finish` does not wait for the watchers, which
+    exit by themselves."""
+    cluster.wait_until(lambda: all(host.facts()["status"] == "ok" for host in hosts), "all is well")
+    assert not any(host.runs("keepalived") for host in hosts)
+    cluster.wait_until(lambda: not any(host.runs("vipgossip-migrate") for host in hosts),
+                       "the watchers have exited")
+
+
 def finish(cluster, hosts, holders):
     """No client notices, no VIP leaves its host, and no keepalived is left."""
     clients = {address: cluster.client(address) for address in holders}
@@ -116,8 +125,7 @@ def finish(cluster, hosts, holders):
     time.sleep(0.3)
     for host in hosts:
         host.shell("vipgossip migrate finish")
-    cluster.wait_until(lambda: all(host.facts()["status"] == "ok" for host in hosts), "all is well")
-    assert not any(host.runs("keepalived") or host.runs("vipgossip-migrate") for host in hosts)
+    assert_migrated(cluster, hosts)
     for address, client in clients.items():
         report = client.stop()
         print(address, "outage", report.outage_ms, "ms, stalls up to", report.stall_ms_max, "ms")
@@ -291,8 +299,7 @@ def test_a_backup_that_is_prepared_first_leaves_a_routed_vip_to_the_master(make_
     for host in hosts[::-1]:
         host.shell("vipgossip migrate finish")
         assert is_on("n1")
-    cluster.wait_until(lambda: all(host.facts()["status"] == "ok" for host in hosts), "all is well")
-    assert not any(host.runs("keepalived") or host.runs("vipgossip-migrate") for host in hosts)
+    assert_migrated(cluster, hosts)
     hosts[0].shell("systemctl stop vipgossipd")
     cluster.wait_until(lambda: is_on("n2"), "n2 takes over")
 

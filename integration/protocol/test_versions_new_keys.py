@@ -75,9 +75,8 @@ class Site:
                                 "both standbys are ready", 30)
         self.cluster.wait_until(lambda: bridges.name(client, ADDRESS, PORT, 0.2) == "n1",
                                 "the container on n1 serves")
-        self.cluster.wait_until(
-            lambda: all(self.cluster.holders(address) == {"n1"} for address in (VIP, ADDRESS)),
-            "the watch has seen both addresses arrive on n1")
+        for address in (VIP, ADDRESS):  # the watch may lag behind status and the client
+            self.cluster.wait_holder("n1", address)
 
     def reported_events(self):
         return {json.loads(body)["event"] for one in self.receivers for body in one.bodies}

@@ -127,7 +127,7 @@ class Statements(unittest.TestCase):
 
     def test_only_the_upgrade_pages_name_a_release(self):
         pages = [page for page in (README, *DOCS, *ROOT.glob("src/man/*.[58]"))
-                 if page.name not in ("UPGRADE.md", "OLDER-UPGRADES.md")]
+                 if page.name not in ("UPGRADE.md", "COMPATIBILITY.md")]
         # Output and measurements may name the version that produced them.
         release = re.compile(r"(?<![\w.])(?<!vipgossipd )[01]\.\d+\.0\b(?!\.\d)")
         self.assertEqual([page.name for page in pages if release.search(read(page))], [])

@@ -94,13 +94,6 @@ class Statements(unittest.TestCase):
                 done = examples.check_file(DAEMON, completed(block))
                 self.assertEqual(done.returncode, 0, done.stderr)
 
-    def test_every_check_with_a_short_interval_sets_its_timeout(self):
-        checks = [check for page in (README, *DOCS) for block in configurations(page)
-                  for check in re.findall(r'check "[^"]+" *\{(?:[^{}]|\{[^}]*\})*\}', block)
-                  if re.search(r'interval = "?\d+ms', check)]
-        self.assertTrue(checks)
-        self.assertEqual([check for check in checks if 'timeout = "1s"' not in check], [])
-
     def test_the_daemon_accepts_the_configuration_in_a_variable(self):
         [block] = [one for one in blocks("docs/POOLS.md") if "VIPGOSSIP_CONFIG: |" in one]
         done = examples.check_file(DAEMON, block.partition("|")[2])

@@ -175,7 +175,7 @@ const struct conf_keyword conf_keywords[] = {
      .flags = CONF_SHOW | CONF_SELECTS_KIND},
     {"interval", CHECK(interval_ns), .type = CONF_TYPE_DURATION, .preset = "1s",
      .flags = CONF_SHOW | CONF_RETAINS_RESULT, .range = {100 * NS_PER_MS, 60 * NS_PER_M}},
-    {"timeout", CHECK(timeout_ns), .type = CONF_TYPE_DURATION,
+    {"timeout", CHECK(timeout_ns), .type = CONF_TYPE_DURATION, .preset = "1s",
      .flags = CONF_SHOW | CONF_RETAINS_RESULT, .range = {10 * NS_PER_MS, NS_PER_M}},
     {"rise", CHECK(rise), .type = CONF_TYPE_NUMBER, .flags = CONF_SHOW | CONF_RETAINS_RESULT,
      .range = {1, 100}, .preset = "2"},

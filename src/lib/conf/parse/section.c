@@ -11,11 +11,6 @@
 
 #include <string.h>
 
-/* A check's default timeout is its interval, within these limits. Runs never overlap, so a timeout
- * above the interval would delay the detection of a service that hangs. */
-#define CHECK_TIMEOUT_MIN_NS (500 * NS_PER_MS)
-#define CHECK_TIMEOUT_MAX_NS NS_PER_S
-
 void conf_draft_init(struct conf_draft *draft, const char *file, struct conf_error *error)
 {
     memset(draft, 0, sizeof(*draft));
@@ -241,9 +236,6 @@ static int end_check(struct conf_target *target, const struct conf_place *place)
                          "\"%s\" has both role and weight, but a node without the role never holds "
                          "the VIP; remove one of them",
                          check->name);
-    if (check->timeout_ns == 0)
-        check->timeout_ns =
-            span_max(CHECK_TIMEOUT_MIN_NS, span_min(check->interval_ns, CHECK_TIMEOUT_MAX_NS));
     if (check_holder_only(target, place) < 0 || check_tls(target, place) < 0)
         return -1;
     return set_kind_defaults(target, place);

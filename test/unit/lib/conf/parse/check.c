@@ -286,15 +286,15 @@ static void test_only_the_cloud_hook_puts_a_vip_into_a_cloud(void **state)
     }
 }
 
-static void test_the_default_timeout_follows_a_short_interval_down_to_500_ms(void **state)
+static void test_the_default_timeout_is_1_s_at_every_interval(void **state)
 {
     static const struct {
         const char *text;
         uint64_t timeout_ms;
     } cases[] = {
         {GOOD "check k { process = p interval = 10s }", 1000},
-        {GOOD "check k { process = p interval = 750ms }", 750},
-        {GOOD "check k { process = p interval = 100ms }", 500},
+        {GOOD "check k { process = p interval = 750ms }", 1000},
+        {GOOD "check k { process = p interval = 100ms }", 1000},
         {GOOD "check k { process = p timeout = 20ms interval = 2s }", 20},
     };
     struct conf conf;
@@ -310,7 +310,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_check_has_the_documented_defaults),
-        cmocka_unit_test(test_the_default_timeout_follows_a_short_interval_down_to_500_ms),
+        cmocka_unit_test(test_the_default_timeout_is_1_s_at_every_interval),
         cmocka_unit_test(test_program_and_arguments_are_kept_as_they_are),
         cmocka_unit_test(test_only_a_program_that_is_alone_may_be_a_command_by_mistake),
         cmocka_unit_test(test_a_socket_may_be_written_as_docker_does),

@@ -104,6 +104,26 @@ def test_any_other_address_stays(site, commands, variables, why):
     assert why in site.assert_starts_without_deleting(**variables).log_text()
 
 
+@pytest.mark.parametrize("main,commands", (
+    ("10.77.0.1", ["address add 192.168.100.5/24 dev eth0"]),
+    ("10.77.0.1", ["-4 address flush dev eth0", "address add 192.168.100.5/24 dev eth0",
+                   "address add 10.77.0.1/24 dev eth0", "route add default via 10.77.0.254"]),
+    ("10.77.0.1", ["-4 address flush dev eth0", "address add 10.77.0.1/32 dev eth0",
+                   "address add 192.168.100.5/32 dev eth0",
+                   "route add default via 10.77.0.254 dev eth0 onlink"]),
+    ("fd77::1", ["address add fd77::5/64 dev eth0 nodad"]),
+), ids=("oldest", "beside the gateway", "without a network", "ipv6"))
+def test_the_main_address_stays_although_a_variable_names_it(site, main, commands):
+    for command in commands:
+        site.ns.run("ip", *command.split())
+    before = site.permanent()
+    node = site.assert_starts_without_deleting(KEEPALIVED_VIRTUAL_IPS=main,
+                                               KEEPALIVED_INTERFACE="eth0")
+    assert "it is the interface's main address" in node.log_text()
+    node.stop_cleanly()
+    assert site.permanent() == before
+
+
 @pytest.mark.parametrize("address,extra", (
     (VIP, ""), (VIP, "authentication {\nauth_type AH\nauth_pass secret\n}"), (VIP6, "")),
     ids=("ipv4", "ah", "ipv6"))

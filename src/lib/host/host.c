@@ -41,6 +41,41 @@ unsigned host_link_of(const struct host *host, const struct conf_address *addres
     return 0;
 }
 
+static bool reaches(const struct kernel_address *from, const struct conf_address *target)
+{
+    return conf_same_network(from->peer.family != 0 ? &from->peer : &from->address, target,
+                             from->address.prefix);
+}
+
+/* Returns true if `a` is more likely than `b` to be the main address of their interface. */
+static bool outranks(const struct host *host, const struct kernel_address *a,
+                     const struct kernel_address *b)
+{
+    const bool is_ipv4 = a->address.family == AF_INET;
+    const struct conf_address *gateway = is_ipv4 ? &host->gateway_ipv4 : &host->gateway_ipv6;
+
+    if (reaches(a, gateway) != reaches(b, gateway))
+        return reaches(a, gateway);
+    /* A /32 within the other's network is an addition, even if it came before a DHCP lease. */
+    if (b->address.prefix == conf_address_bits(&b->address) && reaches(a, &b->address))
+        return true;
+    /* Linux lists IPv4 addresses oldest first, and IPv6 addresses newest first. */
+    return is_ipv4 ? a < b : a > b;
+}
+
+bool host_is_main_address(const struct host *host, const struct kernel_address *found)
+{
+    for (size_t i = 0; i < host->address_count; i++) {
+        const struct kernel_address *other = &host->addresses[i];
+
+        if (other != found && other->ifindex == found->ifindex && other->mark != KERNEL_MARK &&
+            other->address.family == found->address.family && other->scope == RT_SCOPE_UNIVERSE &&
+            outranks(host, other, found))
+            return false;
+    }
+    return found->scope == RT_SCOPE_UNIVERSE;
+}
+
 const struct kernel_link *host_find_link_named(const struct host *host, const char *name)
 {
     for (size_t i = 0; i < host->link_count; i++)
@@ -182,6 +217,8 @@ int host_read(struct host *ret)
     netlink_close(&netlink);
     reading.host.default_ifindex_ipv4 = reading.default_ipv4.ifindex;
     reading.host.default_ifindex_ipv6 = reading.default_ipv6.ifindex;
+    reading.host.gateway_ipv4 = reading.default_ipv4.gateway;
+    reading.host.gateway_ipv6 = reading.default_ipv6.gateway;
     if (is_dump_usable(result))
         result = reading.is_out_of_memory ? -ENOMEM : 0;
     if (result < 0)

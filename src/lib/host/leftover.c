@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "host/leftover.h"
 
+#include <linux/if_addr.h>
+#include <sys/socket.h>
+
 /* Returns the interface on which the keeper would put `address`, or 0. */
 static unsigned find_own_link(const struct conf *conf, const struct host *host,
                               const struct conf_vip *vip, const struct conf_address *address)
@@ -79,6 +82,22 @@ static bool takes_others_along(const struct conf *conf, const struct host *host,
     return false;
 }
 
+/* keepalived adds an IPv4 address with the configured prefix length, and an IPv6 address without
+ * duplicate address detection. */
+static bool looks_like_keepalived(const struct conf *conf, const struct conf_vip *vip,
+                                  const struct kernel_address *found)
+{
+    if (found->address.family == AF_INET6)
+        return (found->flags & IFA_F_NODAD) != 0;
+    for (unsigned i = 0; i < vip->address_count; i++) {
+        const struct conf_address *address = &conf->addresses[vip->address_first + i];
+
+        if (conf_address_equal(address, &found->address))
+            return address->prefix == found->address.prefix;
+    }
+    return false;
+}
+
 const char *leftover_why_needed(const struct conf *conf, const struct host *host,
                                 const struct kernel_address *found)
 {
@@ -97,5 +116,10 @@ const char *leftover_why_needed(const struct conf *conf, const struct host *host
     if (vip->interface[0] == '\0' &&
         provides_route(conf, host, found, &conf->addresses[vip->address_first]))
         return "the VIP would have no interface without the route to its network";
+    if (host_is_main_address(host, found))
+        return "it is the interface's main address";
+    if (provides_route(conf, host, found, &found->address) &&
+        !looks_like_keepalived(conf, vip, found))
+        return "it is the only address in its network, and keepalived would add it differently";
     return NULL;
 }

@@ -5,6 +5,7 @@
 #include "text/buffer.h"
 
 #include <string.h>
+#include <sys/socket.h>
 
 static bool is_address_of(const struct snapshot_vip *vip, const struct conf_address *address)
 {
@@ -26,6 +27,15 @@ static bool has_secondary(const struct host *host, const struct kernel_address *
     return false;
 }
 
+static bool is_needed(const struct host *host, const struct kernel_address *found)
+{
+    const unsigned uplink =
+        found->address.family == AF_INET ? host->default_ifindex_ipv4 : host->default_ifindex_ipv6;
+
+    return has_secondary(host, found) || found->is_route_source ||
+           (found->ifindex == uplink && host_is_main_address(host, found));
+}
+
 /* A copy on an interface without neighbours, such as kube-ipvs0, is not keepalived's. */
 static bool is_stray(const struct snapshot_vip *vip, const struct kernel_address *found,
                      const struct kernel_link *link)
@@ -43,7 +53,7 @@ void strays_list_deletions(const struct host *host, const struct snapshot_vip *v
         const struct kernel_address *found = &host->addresses[i];
         const struct kernel_link *link = host_find_link(host, found->ifindex);
 
-        if (is_stray(vip, found, link) && !has_secondary(host, found) && !found->is_route_source)
+        if (is_stray(vip, found, link) && !is_needed(host, found))
             (void)buffer_append_whole(text, size, "%s%s", buffer_separator(text, "; "),
                                       advice_delete_address(&found->address, link->name).text);
     }

@@ -132,6 +132,7 @@ static void a_primary_address_goes_only_if_its_secondary_ones_are_leftovers_too(
     (void)state;
     name_vip("203.0.113.1", "eth0");
     name_vip("203.0.113.2", "eth0");
+    conf.addresses[0].prefix = conf.addresses[1].prefix = 29;
     (void)add(ETH0, "10.0.0.1", 24);
     const struct kernel_address *primary = add(ETH0, "203.0.113.1", 29);
     struct kernel_address *secondary = add(ETH0, "203.0.113.2", 29);
@@ -152,10 +153,64 @@ static void the_only_route_to_a_peer_or_to_the_vip_stays(void **state)
 
     assert_needed(found, "no interface");
     name_vip("10.0.0.11", "eth0");
+    assert_needed(found, "only address in its network");
+    conf.addresses[0].prefix = 24;
     assert_deletable(found);
     conf.nodes[conf.node_count++] =
         (struct conf_node){.addresses = {parse("10.0.0.2", 32)}, .address_count = 1};
     assert_needed(found, "heartbeats");
+}
+
+static void the_address_in_the_network_of_the_gateway_stays_even_if_it_is_newer(void **state)
+{
+    (void)state;
+    name_vip("10.0.0.10", "eth0");
+    conf.addresses[0].prefix = 24;
+    (void)add(ETH0, "192.168.9.1", 24);
+    struct kernel_address *found = add(ETH0, "10.0.0.10", 24);
+
+    host.gateway_ipv4 = parse("192.168.9.254", 32);
+    assert_deletable(found);
+    host.gateway_ipv4 = parse("10.0.0.254", 32);
+    assert_needed(found, "main address");
+    found->address.prefix = 32;
+    found->peer = host.gateway_ipv4;
+    assert_needed(found, "main address");
+}
+
+static void the_oldest_address_stays_unless_another_has_it_or_the_gateway_in_its_network(
+    void **state)
+{
+    (void)state;
+    name_vip("10.0.0.10", "eth0");
+    const struct kernel_address *found = add(ETH0, "10.0.0.10", 32);
+
+    (void)add(ETH0, "192.168.9.1", 24);
+    assert_needed(found, "main address");
+    host.gateway_ipv4 = parse("192.168.9.254", 32);
+    assert_deletable(found);
+    host.gateway_ipv4 = (struct conf_address){0};
+    (void)add(ETH0, "10.0.0.1", 24);
+    assert_deletable(found);
+}
+
+/* Linux lists the newest IPv6 address first. */
+static void the_oldest_ipv6_address_stays_behind_a_link_local_gateway(void **state)
+{
+    (void)state;
+    name_vip("fd00::10", "eth0");
+    name_vip("fd01::10", "eth0");
+    host.gateway_ipv6 = parse("fe80::1", 128);
+    struct kernel_address *newest = add(ETH0, "fd01::10", 64);
+
+    (void)add(ETH0, "fd00::1", 64);
+    const struct kernel_address *oldest = add(ETH0, "fd00::10", 64);
+
+    add(ETH0, "fe80::2", 64)->scope = RT_SCOPE_LINK;
+    assert_needed(oldest, "main address");
+    assert_needed(newest, "only address in its network");
+    newest->flags = IFA_F_NODAD;
+    assert_deletable(newest);
 }
 
 int main(void)
@@ -168,6 +223,11 @@ int main(void)
         cmocka_unit_test_setup(a_primary_address_goes_only_if_its_secondary_ones_are_leftovers_too,
                                set_up),
         cmocka_unit_test_setup(the_only_route_to_a_peer_or_to_the_vip_stays, set_up),
+        cmocka_unit_test_setup(the_address_in_the_network_of_the_gateway_stays_even_if_it_is_newer,
+                               set_up),
+        cmocka_unit_test_setup(
+            the_oldest_address_stays_unless_another_has_it_or_the_gateway_in_its_network, set_up),
+        cmocka_unit_test_setup(the_oldest_ipv6_address_stays_behind_a_link_local_gateway, set_up),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -14,6 +14,8 @@ struct host {
     struct local_route *routes;    /* connected routes only */
     unsigned default_ifindex_ipv4; /* interface of the best default route; 0: none */
     unsigned default_ifindex_ipv6;
+    struct conf_address gateway_ipv4; /* gateway of that route; family 0: none */
+    struct conf_address gateway_ipv6;
 };
 
 /* Takes a snapshot, to be freed with host_deinit(). Returns 0, or -errno with `ret` empty. */
@@ -26,6 +28,10 @@ const struct kernel_link *host_find_link_named(const struct host *host, const ch
 
 /* Returns the index of the interface that has the address, or 0. */
 unsigned host_link_of(const struct host *host, const struct conf_address *address);
+
+/* Returns true if `found`, an address of `host`, is the main global address of its family on its
+ * interface. That is the oldest one in the gateway's network, or else the oldest of all. */
+bool host_is_main_address(const struct host *host, const struct kernel_address *found);
 
 /* Returns the index of the VIP's configured interface. Without one, returns that of the interface
  * whose network has the VIP's first address. Returns 0 if there is no such interface. */

@@ -64,11 +64,22 @@ static void a_copy_that_is_no_leftover_or_takes_another_along_gets_no_command(vo
     assert_deletions("");
 }
 
+static void the_main_address_of_the_host_gets_no_command(void **state)
+{
+    (void)state;
+    host.address_count = 0;
+    host.default_ifindex_ipv4 = ETH0;
+    (void)add(ETH0, "10.0.0.100", 24);
+    (void)add(ETH0, "192.168.9.1", 24);
+    assert_deletions("");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_commands_have_the_prefix_lengths_that_the_kernel_has),
         cmocka_unit_test(a_copy_that_is_no_leftover_or_takes_another_along_gets_no_command),
+        cmocka_unit_test(the_main_address_of_the_host_gets_no_command),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -55,6 +55,8 @@ const struct conf_keyword conf_keywords[] = {
      .range = {10 * NS_PER_MS, 10 * NS_PER_S}, .preset = "200ms", .variable = "VIPGOSSIP_INTERVAL"},
     {"pause_tolerance", TOP(pause_tolerance_ns), .type = CONF_TYPE_PAUSE_TOLERANCE,
      .flags = CONF_SHOW, .variable = "VIPGOSSIP_PAUSE_TOLERANCE"},
+    {"startup_delay", TOP(startup_delay_ns), .type = CONF_TYPE_DURATION, .flags = CONF_SHOW,
+     .range = {0, 60 * NS_PER_M}, .variable = "VIPGOSSIP_STARTUP_DELAY"},
     {"control_socket", TOP(control_socket), .type = CONF_TYPE_PATH,
      .flags = CONF_SHOW | CONF_RESTART, .range = {1, CONF_SOCKET_PATH_MAX},
      .preset = "/run/vipgossip/control.sock"},

@@ -259,6 +259,24 @@ uint32_t conf_check_vips(const struct conf *conf, const struct conf_check *check
     return check->vips != 0 ? check->vips : conf_vips(conf);
 }
 
+bool conf_check_tests_host(const struct conf_check *check)
+{
+    return check->kind == CONF_CHECK_DOCKER || check->kind == CONF_CHECK_INTERFACE ||
+           check->kind == CONF_CHECK_GATEWAY;
+}
+
+bool conf_vip_needs_boot_delay(const struct conf *conf, unsigned vip)
+{
+    EACH_BIT (index, conf_checks(conf)) {
+        const struct conf_check *check = &conf->checks[index];
+
+        if (!conf_check_tests_host(check) &&
+            (conf_check_vips(conf, check) & conf_vip_group(conf, vip)) != 0)
+            return false;
+    }
+    return conf->vips[vip].pool == 0 && !conf->vips[vip].has_preempt_delay;
+}
+
 uint32_t conf_followed_vips(const struct conf *conf)
 {
     uint32_t ret = 0;

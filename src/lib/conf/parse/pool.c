@@ -183,12 +183,6 @@ void conf_pool_split(struct conf_draft *draft, int first)
     conf->vip_count = (uint8_t)(first + whole.address_count);
 }
 
-static bool tests_the_host(const struct conf_check *check)
-{
-    return check->kind == CONF_CHECK_DOCKER || check->kind == CONF_CHECK_INTERFACE ||
-           check->kind == CONF_CHECK_GATEWAY;
-}
-
 int conf_pool_validate_checks(const struct conf_draft *draft)
 {
     const struct conf *conf = &draft->conf;
@@ -196,7 +190,7 @@ int conf_pool_validate_checks(const struct conf_draft *draft)
     for (unsigned i = 0; conf_pool_vips(conf) == conf_vips(conf) && i < conf->check_count; i++) {
         const struct conf_place place = {draft->file, draft->check_line[i], NULL, draft->error};
 
-        if (conf->checks[i].vips == 0 && !tests_the_host(&conf->checks[i]))
+        if (conf->checks[i].vips == 0 && !conf_check_tests_host(&conf->checks[i]))
             return conf_fail(&place,
                              "check \"%s\" applies to nothing, because each address of a pool "
                              "follows its own service; remove the check, or add vip = \"%s\" to "
@@ -211,6 +205,6 @@ void conf_pool_scope_checks(struct conf *conf)
     const uint32_t others = conf_vips(conf) & ~conf_pool_vips(conf);
 
     for (unsigned i = 0; conf->pool_count > 0 && i < conf->check_count; i++)
-        if (conf->checks[i].vips == 0 && !tests_the_host(&conf->checks[i]))
+        if (conf->checks[i].vips == 0 && !conf_check_tests_host(&conf->checks[i]))
             conf->checks[i].vips = others;
 }

@@ -324,6 +324,9 @@ static int parse_mode(struct conf_input *in)
 
 static int parse_preempt_delay(struct conf_input *in)
 {
+    struct conf_vip *vip = in->record;
+
+    vip->has_preempt_delay = true;
     if (strcasecmp(in->text, "never") != 0)
         return parse_duration(in);
     *(uint64_t *)in->field = DELAY_NEVER_NS;

@@ -29,11 +29,11 @@ static void assert_refused(const struct refused *files, size_t count)
 #define COLLISION_1 "n109809"
 #define COLLISION_2 "n139505"
 
-#define TOP_KEYS                                                                              \
-    "cluster, key_file, node_key_file, join, heartbeat_interface, priority, "                 \
-    "forget_after, min_nodes, port, interval, pause_tolerance, control_socket, state_dir, "   \
-    "fail_open, spread, hook, hook_timeout, webhook, webhook_file, webhook_proxy, realtime, " \
-    "log_level, node, vip, pool, check"
+#define TOP_KEYS                                                                                \
+    "cluster, key_file, node_key_file, join, heartbeat_interface, priority, "                   \
+    "forget_after, min_nodes, port, interval, pause_tolerance, startup_delay, control_socket, " \
+    "state_dir, fail_open, spread, hook, hook_timeout, webhook, webhook_file, webhook_proxy, "  \
+    "realtime, log_level, node, vip, pool, check"
 
 static void test_what_has_no_end_is_refused_where_it_begins(void **state)
 {

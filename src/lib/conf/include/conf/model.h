@@ -146,6 +146,7 @@ struct conf_vip {
     uint64_t lease_ns;
     uint64_t renewal_max_ns; /* renew kernel_lease at least this often; 0: twice per lifetime */
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
+    bool has_preempt_delay;  /* set explicitly, so there is no default wait after a boot */
     bool has_lease;          /* set explicitly, so a holder never requests a shorter one */
     bool has_kernel_lease;   /* set explicitly, so a sole holder does not extend the lifetime */
     uint64_t announce_refresh_ns;
@@ -246,6 +247,7 @@ struct conf {
     uint32_t own_links[CONF_PATHS_MAX]; /* ifindex of each address of this node; 0: unknown */
     struct conf_identity identity;
     uint64_t interval_ns;
+    uint64_t startup_delay_ns;
     uint64_t pause_tolerance_ns; /* 0: not set; see conf/pause.h */
     bool fail_open;
     bool spread; /* share the VIPs evenly among nodes of equal priority */

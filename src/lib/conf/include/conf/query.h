@@ -56,6 +56,11 @@ const struct conf_vip *conf_find_vip_without_fail_open(const struct conf *conf,
 
 /* Returns one bit per VIP that the check applies to. */
 uint32_t conf_check_vips(const struct conf *conf, const struct conf_check *check);
+/* Returns true if the check tests the host rather than a service. */
+bool conf_check_tests_host(const struct conf_check *check);
+/* Returns true if neither a check, a container nor preempt_delay says when the VIP's service is
+ * ready after a boot. */
+bool conf_vip_needs_boot_delay(const struct conf *conf, unsigned vip);
 /* Returns one bit per VIP with which units or checks start and stop. */
 uint32_t conf_followed_vips(const struct conf *conf);
 

@@ -13,7 +13,6 @@ pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
 UNITS = server_host.UNITS
 ORDER = f"{UNITS}/vipgossip-boot-order.service"
 START = "systemctl enable --now keepalived nginx"
-WEIGHTED = "track_interface {\nlo weight -10\n}"
 ENABLED = "[Install]\nWantedBy=multi-user.target\n"
 # A unit that keeps starting for as long as the file /etc/closed exists.
 GATE = ("[Service]\nType=oneshot\nRemainAfterExit=yes\n"
@@ -115,30 +114,14 @@ def test_odd_units_cause_no_cycle_and_only_wanted_ones_start(make_hosts, after):
     assert "ordering cycle" not in host.shell("journalctl -b")
 
 
-@pytest.mark.parametrize("defaults, delay", (
-    ("vrrp_startup_delay 2.5\nvrrp_delay_after_boot 2", "2.5"),
-    ("vrrp_startup_delay 1\nvrrp_delay_after_boot 600", "600")), ids=("start", "boot"))
-def test_the_boot_order_sleeps_for_the_longer_startup_delay(make_hosts, defaults, delay):
-    """The unit of this keepalived waits for no other unit, and names its own configuration."""
-    hosts = make_hosts(1)
-    host = hosts.master
-    hosts.start(WEIGHTED, START)
-    host.put("/etc/other.conf", f"global_defs {{\n{defaults}\n}}\n{host.path(CONF).read_text()}")
-    host.put(f"{UNITS}/keepalived.service",
-             f"[Service]\nExecStart=/usr/sbin/keepalived -nf /etc/other.conf\n{ENABLED}")
-    host.shell("systemctl daemon-reload && systemctl restart keepalived")
-    hosts.wait_served("n1")
-    assert "waits at boot for a startup delay of" in host.shell(PREPARE)
-    assert f"ExecStart=/bin/sleep {delay}\n" in host.path(ORDER).read_text()
-
-
 @pytest.mark.two_holders("the kernel of a host without power")
-def test_without_a_weighted_check_a_notify_script_has_the_time_of_the_startup_delay(make_hosts):
+def test_a_notify_script_has_the_time_of_the_startup_delay(make_hosts):
     hosts = make_hosts()
     host = hosts.master
     hosts.put("/etc/keepalived/stamp", '#!/bin/sh\necho "$3" $(date +%s.%N) >>/var/log/calls\n',
               0o755)
-    hosts.start("notify /etc/keepalived/stamp", START, "vrrp_startup_delay 5")
+    hosts.start("notify /etc/keepalived/stamp\ntrack_interface {\nlo weight -10\n}", START,
+                "vrrp_startup_delay 5")
     assert "startup delay" not in hosts.migrate()
     assert "ExecStart=/bin/true\n" in host.path(ORDER).read_text()
     host.cut_power()
@@ -155,25 +138,7 @@ def test_prepare_warns_of_a_startup_delay_that_nothing_covers(make_hosts):
     hosts = make_hosts(1)
     hosts.start(command=START)
     hosts.master.shell(f"printf 'global_defs {{\\nvrrp_startup_delay 30\\n}}\\n' >>{CONF}")
-    assert "does not cover keepalived's startup delay of 30" in hosts.master.shell(PREPARE)
-
-
-def test_a_startup_delay_outlasts_the_start_timeout_and_holds_back_only_the_boot(make_hosts):
-    hosts = make_hosts()
-    host = hosts.master
-    hosts.start(WEIGHTED, START, "vrrp_startup_delay 12")
-    assert "network-online.target, and then for a startup delay of 12" in hosts.migrate()
-    host.put("/etc/systemd/system.conf.d/short.conf", "[Manager]\nDefaultTimeoutStartSec=8s\n")
-    host.cut_power()
-    host.power_on(until="nginx")
-    hosts.wait_served("n2")
-    hosts.wait_served("n1")
-    times = ("systemctl show --value -p ExecMainStartTimestampMonotonic "
-             "vipgossip-boot-order vipgossipd")
-    slept_at, started_at = map(int, host.shell(times).split())
-    assert started_at - slept_at >= 12_000_000
-    host.shell("systemctl restart vipgossipd")
-    assert int(host.shell(times).split()[0]) == slept_at
+    assert "Set 'startup_delay = 30000ms'" in hosts.master.shell(PREPARE)
 
 
 @pytest.mark.two_holders("the kernel of a host without power")
@@ -184,7 +149,7 @@ def test_doctor_names_the_way_out_of_a_stalled_boot_once_the_peer_is_dead(make_h
     migrate(hosts, "migrate", {f"{UNITS}/gate.service": GATE + ENABLED,
                                **drop_in("keepalived.service", "After=gate.service")},
             "gate" if wait == "gate.service" else "")
-    if wait == "startup delay":
+    if wait == "startup delay":  # as 1.6.6 wrote it
         host.shell(f"sed -i 's,/bin/true,/bin/sleep 600,' {ORDER}")
     boot_until_the_gate(host)
     hosts.wait_served("n2")

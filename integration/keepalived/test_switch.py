@@ -290,7 +290,8 @@ def test_the_snap_is_rolled_back_although_its_file_in_etc_is_empty(make_hosts):
                 f"install -D -m644 {CONF} /usr{CONF} && : >{CONF} && "
                 f"systemctl enable --now {SNAP} nginx", "vrrp_startup_delay 1")
     assert f"/usr{CONF} contains the VIP" in hosts.master.doctor("rivals")["detail"]
-    assert "a startup delay of 1" in hosts.migrate()
+    hosts.migrate()
+    assert "startup_delay = 1s" in hosts.master.shell("cat /etc/vipgossip/vipgossip.conf")
     hosts.roll_back()
     hosts.wait_served("n1")
     assert hosts.master.runs(SNAP) and not hosts.master.runs("vipgossipd")

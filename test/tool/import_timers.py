@@ -24,65 +24,35 @@ class Delays(Conversions):
 class StartupDelay(Delays):
     TOP = (defaults("vrrp_startup_delay 30\nscript_user nobody")
            + 'vrrp_script c {\nscript "killall -0 haproxy"\n}\n')
-    WEIGHTED = "track_script { c weight 2 }\n"
-    SECOND = instance("10.1.0.10", number=52)
 
-    def test_it_is_added_for_a_vip_without_a_weighted_check(self):
-        self.assert_delays(
-            1, (defaults("vrrp_startup_delay 5.5") + web("preempt_delay 2"), "11500ms"),
-            (defaults("vrrp_delay_after_boot 30\nvrrp_startup_delay 5") + web(), "34s"),
-            (defaults("vrrp_startup_delay 4000") + web(), "3600s"),
-            (self.TOP + web("track_script { c }"), "34s"),
-            (self.TOP + web("nopreempt"), "never"))
+    def startup_delays(self, code, *texts):
+        return re.findall(r"^startup_delay = (\w+)", self.convert(code, *texts), re.M)
 
-    def test_it_is_left_out_for_a_vip_or_a_group_with_a_weighted_check(self):
-        both = self.TOP + web(self.WEIGHTED) + self.SECOND
-        group = "vrrp_sync_group g {\ngroup { v51eth0 v52eth0 }\n%s\n}\n"
-        self.assert_delays(
-            1, (self.TOP + web("track_interface { eth1 weight -10 }"), "4s"), (both, "4s 34s"),
-            (both + group % "sync_group_tracking_weight", "4s 4s"),
-            (both + group % "", "34s 34s"))  # keepalived then ignores the weight
+    def test_the_longer_of_the_two_delays_is_converted(self):
+        for lines, wanted in (("vrrp_startup_delay 5.5", ["5500ms"]), ("vrrp_startup_delay 0", []),
+                              ("vrrp_delay_after_boot 30\nvrrp_startup_delay 5", ["30s"])):
+            self.assertEqual(self.startup_delays(0, defaults(lines) + web()), wanted)
 
-    def test_a_weight_that_is_to_be_deleted_does_not_count(self):
-        stopper = self.TOP.replace("killall -0 haproxy", "systemctl stop keepalived")
-        said = self.convert(1, stopper + web(self.WEIGHTED))
-        self.assertIn("Delete this check's weight", said)
-        self.assertIn("If you keep the weight", said)
-        self.assertEqual(delays_of(said), ["34s"])
+    def test_preempt_delay_does_not_include_it(self):
+        for inside, wanted in (("", "4s"), ("track_script { c weight 2 }", "4s"),
+                               ("preempt_delay 2", "6s"), ("nopreempt", "never")):
+            self.assert_delays(0, (self.TOP + web(inside), wanted))
+            self.assertEqual(self.startup_delays(0, self.TOP + web(inside)), ["30s"])
 
-    def test_a_shared_result_has_the_delay_of_the_preferred_node(self):
-        said = self.convert(1, self.TOP + web("priority 150"), web("priority 100"))
-        self.assertEqual(delays_of(said), ["34s"])
+    def test_a_shared_result_has_the_longest_delay(self):
+        self.assertEqual(
+            self.startup_delays(0, web("priority 150"), self.TOP + web("priority 100")), ["30s"])
 
-    def test_the_note_says_where_the_delay_has_gone(self):
-        added = "vrrp_startup_delay: added to the preempt_delay"
-        slept = "'When a host boots' in docs/KEEPALIVED.md, with: ExecStart=/bin/sleep 30\n"
-        dropped = "not converted for a VIP that does not preempt"
-        for text, wanted in ((web(), [added]), (web(self.WEIGHTED), [slept]),
-                             (web(self.WEIGHTED) + self.SECOND, [added, slept]),
-                             (web("nopreempt"), [dropped])):
-            said = self.convert(1, self.TOP + text)
-            self.assertEqual([one for one in (added, slept, dropped) if one in said],
-                             wanted)
+    def test_a_delay_that_cannot_be_converted_is_reported(self):
         self.assertIn("no fixed time", self.convert(1, defaults("vrrp_startup_delay x") + web()))
-        self.convert(0, defaults("vrrp_startup_delay 0") + web())
+        too_long = defaults("vrrp_startup_delay 4000") + web()
+        self.assertIn("shortened to 3600s", self.convert(1, too_long))
+        self.assertEqual(self.startup_delays(1, too_long), ["3600s"])
 
-    def test_a_notify_script_that_loses_the_time_is_reported(self):
-        for inside, is_reported in ((self.WEIGHTED + "notify /bin/true", True),
-                                    (self.WEIGHTED + "notify_backup /bin/true", True),
-                                    (self.WEIGHTED + "notify_master /bin/true", False),
-                                    (self.WEIGHTED, False), ("notify /bin/true", False)):
-            with self.subTest(inside):
-                said = self.convert(1, self.TOP + web(inside))
-                self.assertEqual("The script no longer has that time" in said, is_reported)
-
-    def test_a_script_that_starts_a_replication_keeps_the_time_despite_a_weight(self):
-        for keyword, wanted in (("notify_backup", "34s"), ("notify_master", "4s")):
-            script = f'{keyword} "/usr/bin/redis-cli replicaof 10.1.0.2 6379"'
-            said = self.convert(1, self.TOP + web(self.WEIGHTED + script))
-            self.assertEqual(delays_of(said), [wanted])
-            self.assertEqual("despite the weight" in said, wanted == "34s")
-            self.assertEqual("left out of preempt_delay" in said, wanted == "4s")
+    def test_it_counts_towards_the_time_of_a_slow_script(self):
+        script = web('notify_backup "/usr/bin/redis-cli replicaof 10.1.0.2 6379"')
+        self.convert(0, self.TOP.replace("30", "300") + script)
+        self.assertIn("after 6s even if", self.convert(1, self.TOP.replace("30", "2") + script))
 
 
 class Preemption(Delays):

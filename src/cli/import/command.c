@@ -18,7 +18,6 @@
  *   plan_route        routes
  *   plan_vip          VIPs
  *   plan_node         nodes
- *   startup           what replaces keepalived's startup delay
  *   patience          the higher `fall` and `rise` of a check with a weight
  *   advice            what to change for scripts that stop keepalived, or that need time
  *   program           a script's command and user, or the built-in check that replaces it
@@ -71,7 +70,6 @@
 #include "plan/plan_route.h"
 #include "plan/plan_vip.h"
 #include "plan/plan_write.h"
-#include "plan/startup.h"
 #include "result_notes.h"
 
 #include <errno.h>
@@ -286,7 +284,6 @@ static void make_plan(struct plan *plan)
     plan_priorities(plan);
     plan_notifies(plan);
     plan_balancer(plan);
-    startup_finish(plan);
     advice_add_notes(plan);
 }
 

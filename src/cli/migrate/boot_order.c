@@ -5,9 +5,6 @@
  * then wait for vipgossipd. The oneshot unit is inactive after the boot, so it orders no stop. Only
  * multi-user.target starts it, so it delays no restart of vipgossipd either.
  *
- * Import leaves keepalived's startup delay out of the preempt_delay of a VIP with a weighted check.
- * If there is such a VIP, the unit sleeps for that time. That needs no TimeoutStartSec=, because
- * systemd limits neither the start of a oneshot unit nor the time that vipgossipd's job is queued.
  * An operator may stop the unit to end the wait, so SIGTERM counts as success.
  *
  * docs/KEEPALIVED.md has the same unit for a stock host, to paste.
@@ -18,12 +15,11 @@
 #include "unit_file.h"
 
 #include "common/span.h"
-#include "conf/query.h"
-#include "shared/duration.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
 #include "text/buffer.h"
 
+#include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
@@ -41,7 +37,7 @@
     "[Service]\n"                                                                             \
     "Type=oneshot\n"                                                                          \
     "SuccessExitStatus=SIGTERM\n"                                                             \
-    "%s\n"
+    "ExecStart=/bin/true\n"
 
 static const struct unit_file file = {UNIT_BOOT_ORDER, BOOT_TARGET};
 
@@ -59,7 +55,6 @@ struct order {
     json_t *seen;
     FILE *settings;   /* the After= and Wants= lines */
     char names[1024]; /* the units in those lines, for the message */
-    int64_t delay_ms;
 };
 
 static bool is_in(const json_t *set, const char *name)
@@ -156,14 +151,9 @@ static char *list_settings(struct order *order)
 static char *format_unit(struct order *order)
 {
     char *settings = list_settings(order);
-    char command[128] = "ExecStart=/bin/true";
     char *ret = NULL;
 
-    if (order->delay_ms > 0)
-        (void)snprintf(command, sizeof(command),
-                       "# keepalived's startup delay, in seconds\nExecStart=/bin/sleep %.10g",
-                       (double)order->delay_ms / 1000);
-    if (settings != NULL && asprintf(&ret, UNIT_TEXT, settings, command) < 0)
+    if (settings != NULL && asprintf(&ret, UNIT_TEXT, settings) < 0)
         ret = NULL;
     free(settings);
     return ret;
@@ -173,13 +163,8 @@ static void report_unit(const struct order *order, FILE *out)
 {
     (void)fprintf(out,
                   "Wrote " UNIT_FILE_DIRECTORY "/" UNIT_BOOT_ORDER
-                  ": like keepalived, vipgossipd waits at boot for %s",
+                  ": like keepalived, vipgossipd waits at boot for %s.\n",
                   order->names);
-    if (order->delay_ms > 0)
-        (void)fprintf(out, "%sa startup delay of %s",
-                      buffer_separator(order->names, ", and then for "),
-                      duration_from_ms(order->delay_ms).text);
-    (void)fputs(".\n", out);
 }
 
 static bool write_unit(struct order *order, FILE *out, FILE *err)
@@ -188,7 +173,7 @@ static bool write_unit(struct order *order, FILE *out, FILE *err)
 
     if (text == NULL)
         return CLI_FAIL(false, err, "out of memory");
-    const bool is_needed = order->names[0] != '\0' || order->delay_ms > 0;
+    const bool is_needed = order->names[0] != '\0';
     const bool ret = !is_needed || unit_file_add(&file, text, err);
 
     free(text);
@@ -197,26 +182,24 @@ static bool write_unit(struct order *order, FILE *out, FILE *err)
     return ret;
 }
 
-static bool has_weighted_check(const struct conf *conf)
+/* The configuration may be written by hand, or by an import that had no startup_delay. A
+ * preempt_delay that includes the time still covers it. */
+static void warn_of_short_delay(const struct conf *conf, FILE *err)
 {
-    for (unsigned i = 0; i < conf->check_count; i++)
-        if (conf->checks[i].weight != 0 && conf_check_vips(conf, &conf->checks[i]) != 0)
-            return true;
-    return false;
-}
+    const int64_t needed_ms = keepalived_read_timers(conf).boot_delay_ms;
+    bool is_short = false;
 
-/* The configuration may have been edited, or written by another release's import. */
-static void warn_of_short_delays(const struct conf *conf, int64_t startup_ms, FILE *err)
-{
     for (const struct conf_vip *vip = conf->vips; vip < conf->vips + conf->vip_count; vip++)
-        if (vip->pool == 0 && vip->preempt &&
-            (int64_t)(vip->preempt_delay_ns / NS_PER_MS) < startup_ms)
-            cli_error(err,
-                      "warning: the preempt_delay of VIP %s does not cover keepalived's startup "
-                      "delay of %s, so a booting host may take the VIP too soon.\n"
-                      "Add that time to the VIP's preempt_delay, and run 'systemctl reload "
-                      "vipgossipd'.",
-                      vip->name, duration_from_ms(startup_ms).text);
+        is_short |=
+            vip->pool == 0 && vip->preempt &&
+            (int64_t)((conf->startup_delay_ns + vip->preempt_delay_ns) / NS_PER_MS) < needed_ms;
+    if (is_short)
+        cli_error(err,
+                  "warning: the configuration does not cover keepalived's startup delay, so a "
+                  "booting host may take a VIP too soon.\n"
+                  "Set 'startup_delay = %" PRId64 "ms' at its top, and run 'systemctl reload "
+                  "vipgossipd'.",
+                  needed_ms);
 }
 
 bool boot_order_exists(void)
@@ -228,15 +211,11 @@ bool boot_order_keep(const struct migration *self)
 {
     if (boot_order_exists())
         return true;
-    const int64_t startup_ms = keepalived_read_timers(&self->conf).boot_delay_ms;
-    const bool sleeps = has_weighted_check(&self->conf);
     struct order order = {.keepalived = unit_show(self->keepalived),
-                          .daemon = unit_show(UNIT_DAEMON),
-                          .delay_ms = sleeps ? startup_ms : 0};
+                          .daemon = unit_show(UNIT_DAEMON)};
     const bool ret = write_unit(&order, self->out, self->err);
 
-    if (!sleeps)
-        warn_of_short_delays(&self->conf, startup_ms, self->err);
+    warn_of_short_delay(&self->conf, self->err);
     if (!unit_has(&order.keepalived, "LoadState", "loaded"))
         (void)fputs("keepalived's unit is missing or masked, so vipgossipd cannot wait at boot for "
                     "the same units.\nTo write that order yourself, see 'When a host boots' in "

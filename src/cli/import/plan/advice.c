@@ -189,15 +189,6 @@ static void note_stop(struct plan *plan, const struct plan_script *script)
 
 /* --- scripts that need time --- */
 
-uint32_t advice_find_slow_vips(const struct plan *plan)
-{
-    uint32_t ret = 0;
-
-    for (const struct plan_script *one = plan->scripts; one != NULL; one = one->next)
-        ret |= one->program.reliance.is_slow ? one->use.backup_vips : 0;
-    return ret;
-}
-
 static int64_t delay_needed_by(const struct plan_script *script)
 {
     return value_clamp(script->program.reliance.sleep_ms + COPY_MS, ADVISED_LEAST_MS, DELAY_MAX_MS);
@@ -227,13 +218,17 @@ static void note_slow(struct plan *plan, const struct plan_script *script, const
     EACH_BIT (i, script->use.backup_vips) {
         const struct plan_vip *vip = &plan->vips[i];
 
-        if (plan_preempts(vip) && vip->preempt_delay_ms < delay_needed_by(script))
+        if (!plan_preempts(vip))
+            continue;
+        const int64_t wait_ms = plan_startup_delay_ms(plan) + vip->preempt_delay_ms;
+
+        if (wait_ms < delay_needed_by(script))
             note_add(plan->notes, REVIEW_AT(script->use.statement->place),
                      "%.200s gets BACKUP, and sleeps or starts a replication. A returning node "
                      "takes VIP %s after %s even if that has not finished, so writes can be lost. "
                      "%s",
                      file != NULL ? file : script->use.statement->text, vip->name,
-                     value_duration(plan->arena, vip->preempt_delay_ms), advice);
+                     value_duration(plan->arena, wait_ms), advice);
     }
 }
 
@@ -253,6 +248,31 @@ static void note_variables(struct plan *plan, const struct plan_vip *vip)
     }
 }
 
+static void note_startup_delay(struct plan *plan, const struct statement *setting)
+{
+    const int64_t delay_ms = value_ms(plan->arena, tree_word(setting, 1), -1);
+
+    if (delay_ms < 0)
+        note_add(plan->notes, REVIEW_AT(setting->place),
+                 "%s: not converted, because it has no fixed time.", setting->words[0]);
+    else if (delay_ms > DELAY_MAX_MS)
+        note_add(plan->notes, REVIEW_AT(setting->place),
+                 "%s: shortened to %s, the longest startup_delay.", setting->words[0],
+                 value_duration(plan->arena, DELAY_MAX_MS));
+}
+
+static void note_startup_delays(struct plan *plan, const struct host *host)
+{
+    for (const struct statement *section = host->root->child; section != NULL;
+         section = section->next) {
+        if (strcmp(section->words[0], "global_defs") != 0)
+            continue;
+        for (const struct statement *one = section->child; one != NULL; one = one->next)
+            if (value_is_in("vrrp_startup_delay vrrp_delay_after_boot ", one->words[0]))
+                note_startup_delay(plan, one);
+    }
+}
+
 void advice_add_notes(struct plan *plan)
 {
     const char *delay = advise_delay(plan);
@@ -265,4 +285,6 @@ void advice_add_notes(struct plan *plan)
     }
     for (unsigned i = 0; i < plan->vip_count; i++)
         note_variables(plan, &plan->vips[i]);
+    for (unsigned i = 0; i < plan->host_count; i++)
+        note_startup_delays(plan, &plan->hosts[i]);
 }

@@ -30,9 +30,6 @@ void advice_record(struct plan *plan, const struct program *program, const struc
 /* Returns true if a recorded script mentions keepalived. */
 bool advice_has_mention(const struct plan *plan);
 
-/* Returns one bit per VIP for which a script that sleeps or starts a replication gets BACKUP. */
-uint32_t advice_find_slow_vips(const struct plan *plan);
-
 /* Returns the step that keeps a repaired database away, as a stopped keepalived did, or NULL if no
  * VIP preempts. */
 const char *advice_stay_away(const struct plan *plan);

@@ -145,11 +145,19 @@ struct globals plan_globals(const struct plan *plan, unsigned node)
         if (host->globals.version != 0)
             ret.version = host->globals.version;
         ret.is_strict |= host->globals.is_strict;
-        ret.startup_delay_ms = span_max_ms(ret.startup_delay_ms, host->globals.startup_delay_ms);
-        ret.delay_after_boot_ms =
-            span_max_ms(ret.delay_after_boot_ms, host->globals.delay_after_boot_ms);
     }
     return ret;
+}
+
+int64_t plan_startup_delay_ms(const struct plan *plan)
+{
+    int64_t ret = 0;
+
+    for (const struct host *host = plan->hosts; host < plan->hosts + plan->host_count; host++) {
+        ret = span_max_ms(ret, host->globals.startup_delay_ms);
+        ret = span_max_ms(ret, host->globals.delay_after_boot_ms);
+    }
+    return value_clamp(ret, 0, DELAY_MAX_MS);
 }
 
 struct timers plan_timers(const struct plan *plan, unsigned node, const struct instance *instance)

@@ -147,8 +147,12 @@ bool plan_lists_equal(const char *const *a, const char *const *b);
 const struct tracked *plan_find_tracked(const struct plan *plan, unsigned node,
                                         enum track_kind kind, const char *name);
 
-/* Returns the global_defs of the node's files; later files win. `router_id` is not filled in. */
+/* Returns the global_defs of the node's files; later files win. `router_id` and the startup delays
+ * are not filled in. */
 struct globals plan_globals(const struct plan *plan, unsigned node);
+
+/* Returns startup_delay. keepalived's two delays overlap, so the longest of all files counts. */
+int64_t plan_startup_delay_ms(const struct plan *plan);
 
 struct timers plan_timers(const struct plan *plan, unsigned node, const struct instance *instance);
 

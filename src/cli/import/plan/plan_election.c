@@ -5,8 +5,6 @@
  */
 #include "plan/plan_election.h"
 
-#include "plan/startup.h"
-
 #include <string.h>
 
 /* Returns the VIP's sync group on that node, or else its instance. */
@@ -134,8 +132,7 @@ static struct delay delay_of_instance(struct plan *plan, const struct plan_vip *
                  "keepalived ignores %s with %s, and so does the result.",
                  instance->nopreempt ? "nopreempt" : "preempt_delay",
                  instance->starts_as_master ? "state MASTER" : "priority 255");
-    return (struct delay){timers.preempt_delay_ms,
-                          startup_added_ms(plan, vip, node) + timers.return_ms};
+    return (struct delay){timers.preempt_delay_ms, timers.return_ms};
 }
 
 /* Returns the node's delay for a VIP. A sync group preempts only when all of its instances do. */

@@ -330,6 +330,8 @@ static void write_top(const struct plan *plan, FILE *out)
     if (is_per_host && plan->nodes[0].priority > 0)
         (void)fprintf(out, "priority = %d\n", plan->nodes[0].priority);
     write_timing(plan, out);
+    if (plan_startup_delay_ms(plan) > 0)
+        write_duration(plan, out, "startup_delay", plan_startup_delay_ms(plan));
     (void)fprintf(
         out, "fail_open = false  # as with keepalived, a node whose check fails never holds\n");
     if (plan->notify_count > 0)

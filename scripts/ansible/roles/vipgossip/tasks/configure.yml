@@ -42,8 +42,10 @@
     that: __vipgossip_key_fits or not __vipgossip_before or vipgossip_force | bool
     fail_msg: >-
       {{ inventory_hostname }} runs with a different cluster key than the controller has. Replacing
-      it on this node alone would cut the node off. Restore the old key and run rotate-key.yml, or
-      stop the daemon on all hosts first.
+      it on this node alone would cut the node off. To keep the cluster's key, copy this host's
+      {{ __vipgossip_directory }}/cluster.key {{ 'into vipgossip_key' if vipgossip_key is defined
+      else 'to ' ~ vipgossip_key_path }} on the controller, and run the playbook again. You can then
+      change the key with rotate-key.yml.
     quiet: true
 
 - name: Write and apply

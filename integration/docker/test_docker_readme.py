@@ -70,12 +70,12 @@ class Site:
         return self.hosts.client.ns.run("curl", "-sf", "-m", "1", "--noproxy", "*",
                                         f"http://{address}/", check=False).strip()
 
-    def is_complete(self):
+    def is_complete(self, count=3):
         status = quick_start.blocks(HEADING)[1]
         shown = self.paste(f"{status.rstrip()} --json || :\n")
         view = json.loads(shown) if shown.startswith("{") else {}
         return view.get("status") == "ok" and view["vips"][0]["verified_by"] and \
-            [node["state"] for node in view["nodes"]] == ["alive"] * 3
+            [node["state"] for node in view["nodes"]] == ["alive"] * count
 
     def close(self):
         if self.registry:
@@ -142,7 +142,7 @@ def test_a_published_compose_file_pulls_the_image(site):
     assert set(host.sh("docker ps -f name=release --format '{{.Image}}'").split()) == {site.image}
 
 
-def test_a_loaded_image_needs_no_registry_and_a_deploy_without_variables_is_undone(site):
+def test_a_loaded_image_needs_no_registry_and_a_deploy_without_a_vip_is_undone(site):
     site.make_swarm()
     name = site.load()
     for host in site.nodes:
@@ -151,7 +151,7 @@ def test_a_loaded_image_needs_no_registry_and_a_deploy_without_variables_is_undo
     site.paste(name + setup)
     until(site.is_complete, "status OK with three nodes")
     assert all(host.registries_asked() == {"localhost:0"} for host in site.nodes)
-    site.paste(name + setup.splitlines(True)[-1])
+    site.paste("sed -i '/VIPGOSSIP_VIRTUAL_IPS:/d' stack.yml\n" + setup.splitlines(True)[-1])
     state = "docker service inspect -f '{{json .UpdateStatus}}' vipgossip_vipgossip\n"
     until(lambda: "rollback_completed" in site.paste(state), "the deploy is undone")
     until(site.is_complete, "status OK with three nodes")
@@ -168,7 +168,7 @@ def test_the_quick_start_and_the_upgrade_work_when_pasted_at_once(site):
     newer = "localhost:0/vipgossip:newer"
     for host in site.nodes:
         host.sh(f"docker tag vipgossip {newer}")
-    deploy = f"export VIPGOSSIP_IMAGE={newer}\n" + setup.partition("\n")[2]
+    deploy = re.sub(r"localhost:0/[^|]+", newer, name) + setup.splitlines(True)[-1]
     result = pages.block("docs/DOCKER.md", "docker service inspect")
 
     def upgrade():
@@ -180,6 +180,37 @@ def test_the_quick_start_and_the_upgrade_work_when_pasted_at_once(site):
         assert host.sh("docker ps -f name=vipgossip --format '{{.Image}}'").split() == [newer] * 2
     site.paste(deploy)
     assert site.paste(result) == "\n"
+
+
+def test_the_manual_adds_a_node_serves_prometheus_and_removes_a_node(site):
+    """Each block is pasted into a new shell, so only stack.yml can remember the settings."""
+    manager, second, third = site.nodes
+    site.paste(site.load())
+    for host in manager, second:
+        site.hosts.join(host)
+    manager.sh(docker_hosts.PROXY.format(SERVICE))
+    site.paste(quick_start.blocks(HEADING)[0])
+    until(lambda: site.is_complete(2), "status OK with two nodes")
+    [join] = re.findall("docker swarm join .*", manager.sh("docker swarm join-token worker"))
+    third.sh(f"{join} --advertise-addr {third.address}")
+    until(site.is_complete, "status OK with three nodes")
+
+    site.paste(pages.block("docs/MONITORING.md", "sed -i"))
+    assert "VipgossipVipDown" in site.paste("cat alarms.yml grafana.json\n")
+    for host in site.nodes:
+        until(lambda: "vipgossip_" in site.hosts.client.ns.run(
+            "curl", "-sf", "-m", "1", "--noproxy", "*", f"http://{host.address}:9712/metrics",
+            check=False), f"{host.name} serves its metrics")
+
+    def remove():
+        site.paste(pages.block("docs/OPERATIONS.md", "docker node update"))
+        until(lambda: not third.sh("docker ps -q"), "the node runs no container")
+        third.sh("docker swarm leave")
+        until(lambda: "Down" in manager.sh("docker node ls"), "the node is down")
+        manager.sh(f"docker node rm {third.name}")
+        until(lambda: site.is_complete(2), "status OK with two nodes")
+
+    assert http_client.longest_outage(site.hosts.client, VIP, remove) <= FAILOVER_SECONDS
 
 
 def test_a_clone_is_enough_for_a_swarm(site):

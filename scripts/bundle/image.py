@@ -26,6 +26,9 @@ DATA_PACKAGES = ("ca-certificates", "tzdata")
 NOT_IN_IMAGE = ("usr/lib/", "lib/", "usr/share/")
 CERTIFICATES = pathlib.Path("/usr/share/ca-certificates/mozilla")
 ZONES = pathlib.Path("/usr/share/zoneinfo")
+# A swarm's hosts have no package from which to copy these.
+MONITORING = ("usr/share/vipgossip/monitoring/alarms.yml",
+              "usr/share/vipgossip/monitoring/grafana.json")
 DIRECTORIES = {"etc": 0o755, "root": 0o700, "run": 0o755, "tmp": 0o1777, "var/lib": 0o755,
                "var/tmp": 0o1777, "usr/lib64": 0o755, "usr/local/bin": 0o755}
 LINKS = {"bin": "usr/bin", "sbin": "usr/sbin", "lib": "usr/lib", "lib64": "usr/lib64",
@@ -41,7 +44,7 @@ def add_programs(tree: pathlib.Path, system: debian.System,
     for path in files.below(tree):
         name = str(path.relative_to(tree))
         is_script = name.startswith("usr/share/vipgossip/") and path.stat().st_mode & 0o100
-        if is_script or not name.startswith(NOT_IN_IMAGE):
+        if is_script or name in MONITORING or not name.startswith(NOT_IN_IMAGE):
             files.copy(path, root / name)
     files.copy(CONTAINER / "entrypoint", root / "usr/libexec/vipgossip/entrypoint")
     system.provide(TOOL_PACKAGES)

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MIT
-# Open UDP port 7112 between the nodes. Then, on a manager:
+# Open UDP port 7112 between the nodes, and write your VIP and your service into `environment`
+# below. Then, on a manager:
 #   head -c 32 /dev/urandom | base64 | docker secret create vipgossip.key -
-#   export VIPGOSSIP_VIRTUAL_IPS=192.168.4.100 VIPGOSSIP_FOLLOW=web_proxy
 #   docker stack deploy -c stack.yml vipgossip
 # A setting without a value in this file comes from the variable of that name, in the shell or in
-# Portainer. Set the same variables for every deploy, or write their values here.
+# Portainer. A deploy without that variable removes the setting.
 version: "3.8"
 x-options: &options
   # A range of addresses that services request with the label vipgossip.address. With a pool, the

@@ -478,11 +478,13 @@ def test_a_check_that_never_passed_on_the_standby_does_not_condemn_a_lost_holder
     assert holders(pair) == ["n1"] and is_served(pair)
 
 
+@pytest.mark.two_holders("keepalived starts beside the lost holder")
 def test_a_service_that_is_down_is_restored_without_the_lost_holder(pair):
     start_keepalived(pair, unit="Requires=keepalived.service")
     result = pair.play("from-keepalived", inventory=losing(pair, "n1", "Wait for the service on"))
     assert_reported(result, "n1", "Rolled back only on n2", "no longer listens on 80/tcp")
     assert pair.hosts["n2"].run("is-active", "keepalived", "web").split() == ["active"] * 2
+    pair.hosts["n1"].run("disable", "--now", "vipgossipd")
 
 
 def test_the_remedy_for_a_host_that_is_lost_in_the_rollback_works(pair):
@@ -493,6 +495,29 @@ def test_the_remedy_for_a_host_that_is_lost_in_the_rollback_works(pair):
         pair.hosts["n1"].run(*command.split())
     assert units(pair) == on_both(pair, "keepalived")
     wait_until(lambda: holders(pair) == ["n1"] and is_served(pair))
+
+
+def test_the_startup_delay_is_carried_over_and_kept_until_the_inventory_has_one(pair):
+    def delays():
+        return [re.findall(r"(?m)^startup_delay = (\S+)",
+                           host.path("etc/vipgossip/vipgossip.conf").read_text())
+                for host in pair.hosts.values()]
+
+    start_keepalived(pair)
+    for host in pair.hosts.values():
+        with host.path("etc/keepalived/keepalived.conf").open("a") as file:
+            file.write("global_defs {\nvrrp_startup_delay 2.5\nvrrp_delay_after_boot 600\n}\n")
+        # As after a rollback and a reboot.
+        host.path("var/lib/vipgossip").mkdir(exist_ok=True)
+        host.path("var/lib/vipgossip/boot").write_text("vipgossip-boot 1 0 another\n")
+        host.run("-rf", "/run/vipgossip", program="rm")
+    result = pair.play("from-keepalived")
+    assert result.code == 0 and is_served(pair), result.text
+    assert delays() == [["600000ms"]] * 2
+    result = pair.play("deploy")
+    assert (result.code, result.changed()) == (0, {}), result.text
+    result = pair.play("deploy", inventory=pair.vary(vipgossip_startup_delay="0s"))
+    assert result.code == 0 and delays() == [['"0s"']] * 2, result.text
 
 
 def test_a_keepalived_for_other_addresses_is_not_refused(pair):

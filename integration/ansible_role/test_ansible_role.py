@@ -34,6 +34,7 @@ EVERYTHING = {"vipgossip": {
         "vipgossip_webhook_proxy": "http://me:pa$$@10.0.0.8:3128\n",
         "vipgossip_spread": True,
         "vipgossip_pause_tolerance": "3s",
+        "vipgossip_startup_delay": "20s",
         "vipgossip_pools": [{"name": "lan", "address": "10.0.0.20-10.0.0.29",
                              "priorities": {"a": 9}}],
         "vipgossip_checks": [
@@ -46,6 +47,7 @@ node_key_file = "/etc/vipgossip/node.key"
 webhook_proxy = 'http://me:pa$$@10.0.0.8:3128'
 spread = true
 pause_tolerance = "3s"
+startup_delay = "20s"
 fail_open = false
 port = 7113
 hook = {"/bin/echo", "a \\"b\\" \\\\", 'it\\'s ${HOME}'}

@@ -27,6 +27,10 @@ vipgossip_spread: false
 # from a dead host then takes that long too. May differ between hosts.
 vipgossip_pause_tolerance: ""
 
+# How long a host claims no VIP after a boot, such as 30s. May differ between hosts. If it is empty,
+# the delay that from-keepalived.yml has carried over stays.
+vipgossip_startup_delay: ""
+
 # An open cluster: the nodes find each other, and a new host changes no other host's file. If the
 # network does not pass broadcasts, list some nodes' addresses or DNS names in vipgossip_join.
 vipgossip_open: false

@@ -2,6 +2,7 @@
 """Looks at keepalived's processes and their configuration. Runs on the hosts.
 
 `notify` prints FILE:LINE for each notify script of keepalived.service.
+`delay` prints its startup delay as a duration, if it has one.
 `outside ADDRESS...` prints how to stop each keepalived that may take one of the addresses, and that
 would keep running if keepalived.service were stopped.
 """
@@ -32,6 +33,8 @@ PROGRAMS = ["/usr/local/sbin/keepalived", "/usr/sbin/keepalived"]
 BUILT_IN_FILE = re.compile(r"/[\w./+-]*/keepalived\.conf(?=\0)", re.ASCII)
 NOTIFY = re.compile(r"notify(_(master|backup|fault|stop|deleted|master_rx_lower_pri|up|down))?"
                     r"|(vrrp_|lvs_)?notify_fifo_script")
+STARTUP_DELAY = re.compile(r"\bvrrp_(?:startup_delay|delay_after_boot) \"?(\d*\.?\d+)")
+STARTUP_DELAY_MAX_SECONDS = 3600
 ADDRESS_BLOCK = re.compile(r"\bvirtual_ipaddress(?:_excluded)?\s*\{([^}]*)")
 USE_FILE = re.compile(r"\0(?:-[a-zA-Z]*?f\0?|--use-file[=\0])([^\0]+)")
 ONLY_CHECK = re.compile(r"\0(-[a-zA-Z]*C[a-zA-Z]*|--check)\0")
@@ -165,6 +168,15 @@ def find_scripts() -> Iterator[str]:
             yield place
 
 
+def find_startup_delay() -> Iterator[str]:
+    """keepalived's two delays overlap, so the longer one counts."""
+    lines = [words for _, words in read_configuration(find_main_process(), "") if words]
+    seconds = max((float(found) for words in lines
+                   for found in STARTUP_DELAY.findall(" ".join(words))), default=0)
+    if seconds > 0:
+        yield f"{round(min(seconds, STARTUP_DELAY_MAX_SECONDS) * 1000)}ms"
+
+
 def advise_stopping(pid: str) -> str:
     """Names a unit only if it exists for keepalived: cron or monit must keep running."""
     unit = get_unit_of(pid)
@@ -209,5 +221,7 @@ def find_outsiders(addresses: List[str]) -> Iterator[str]:
 
 
 if __name__ == "__main__":
-    for result in find_scripts() if sys.argv[1] == "notify" else find_outsiders(sys.argv[2:]):
+    results = {"notify": find_scripts(), "delay": find_startup_delay(),
+               "outside": find_outsiders(sys.argv[2:])}
+    for result in results[sys.argv[1]]:
         print(result)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Looks at a host before from-keepalived.yml stops anything.
 # __vipgossip_recorded: what serves each VIP there. __vipgossip_notify: keepalived's notify scripts.
+# __vipgossip_old_delay: keepalived's startup delay.
 ---
 - name: Look for keepalived's notify scripts
   ansible.builtin.command:
@@ -20,6 +21,23 @@
       they will not run when a VIP moves. To keep them, use 'vipgossip import' and
       'vipgossip migrate' instead, as docs/KEEPALIVED.md describes.
   when: __vipgossip_notify.stdout | default('') | length > 0
+
+- name: Read keepalived's startup delay
+  ansible.builtin.command:
+    argv: "{{ __vipgossip_python + ['delay'] }}"
+    stdin: "{{ __vipgossip_reader }}"
+  register: __vipgossip_old_delay
+  check_mode: false
+  changed_when: false
+  failed_when: false
+  when: __vipgossip_old_runs
+
+# After a rollback and a reboot, the daemon would otherwise claim no VIP for startup_delay.
+- name: Make the next start of vipgossipd count as its first
+  ansible.builtin.file:
+    path: "{{ vipgossip_options.state_dir | default('/var/lib/vipgossip') }}/boot"
+    state: absent
+  when: not __vipgossip_before
 
 - name: Record the running services
   ansible.builtin.command:

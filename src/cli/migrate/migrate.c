@@ -236,6 +236,20 @@ static void report_prepared(const struct migration *self)
                   state);
 }
 
+/* After a rollback and a reboot, the daemon would count its start as a boot, and claim no VIP for
+ * startup_delay. Without the note, it starts as after an installation. */
+static bool start_daemon(const struct migration *self)
+{
+    const struct unit daemon = unit_show(UNIT_DAEMON);
+    char note[PATH_MAX];
+
+    (void)snprintf(note, sizeof(note), "%s/" CONF_BOOT_NOTE, self->conf.state_dir);
+    if (!unit_is_up(&daemon))
+        (void)unlink(note);
+    unit_free(daemon);
+    return RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd");
+}
+
 static bool prepare(struct migration *self)
 {
     if (keeps_balancer(self))
@@ -246,7 +260,7 @@ static bool prepare(struct migration *self)
     self->reports_migration = true;
     /* The daemon starts last, because it calls the VIPs down until it hears of the migration. */
     if (!install_key(self) || !drain_routed_vips(self) || !boot_order_keep(self) ||
-        !RUN(self, "systemctl", "--quiet", "enable", "--now", "vipgossipd"))
+        !start_daemon(self))
         return false;
     if (!wait_until(self, progress_is_ready, READY_MS))
         return CLI_FAIL(false, self->err,

@@ -24,6 +24,7 @@
 #define CONF_PATH_MAX      255         /* bytes of a file path, without the NUL */
 #define CONF_USER          "vipgossip" /* the user that the daemon runs as */
 #define CONF_STATE_DIR     "/var/lib/vipgossip"
+#define CONF_BOOT_NOTE     "boot" /* in state_dir */
 #define CONF_FILE_DEFAULT  "/etc/vipgossip/vipgossip.conf"
 /* The cluster name that `vipgossip import` writes when it converts a host on its own. */
 #define CONF_CLUSTER_IMPORTED "keepalived"

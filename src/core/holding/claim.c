@@ -52,6 +52,13 @@ static bool may_be_unheard(const struct core *core)
     return (!core->peer_heard && core->size > 1) || core->mute;
 }
 
+/* Returns the reason for the fault of an address that has answered the probes. */
+static enum reason answered_reason(const struct core *core)
+{
+    const bool hears_peer = (members_live(core) & ~BIT(core->config.self)) != 0;
+    return may_be_unheard(core) && !hears_peer ? REASON_ADDRESS_ANSWERED : REASON_ADDRESS_USED;
+}
+
 /* Is this node taking over from a working holder? If so, probes must not delay the clients. */
 static bool follows_holder(const struct core *core, uint8_t vip)
 {
@@ -214,10 +221,13 @@ void claim_probe_again(struct core *core, uint8_t vip)
         vip_set_state(core, vip, VIP_STANDBY, REASON_RETRY);
 }
 
-/* Ends the fault of an address that answered, once a known holder explains that [SPEC R66]. */
+/* Ends the fault of an address that answered, once a known holder explains that. A fault that goes
+ * on no longer blames unheard peers when one is heard [SPEC R66]. */
 void claim_end_fault(struct core *core, uint8_t vip)
 {
-    const struct arbiter *arbiter = &core->arbiters[vip];
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (arbiter->state == VIP_FAULT && arbiter->reason == REASON_ADDRESS_ANSWERED)
+        arbiter->reason = answered_reason(core);
     if (arbiter->state == VIP_FAULT && reason_has_mac(arbiter->reason) &&
         !own_may_hold(core, vip) && election_holder(core, vip) != NODE_NONE &&
         !must_probe(core, vip))
@@ -341,8 +351,7 @@ void claim_step(struct core *core, uint8_t vip)
         break;
     case PROBE_ANSWERED:
         arbiter->answered = false;
-        vip_fault(core, vip, may_be_unheard(core) ? REASON_ADDRESS_ANSWERED : REASON_ADDRESS_USED,
-                  0);
+        vip_fault(core, vip, answered_reason(core), 0);
         return;
     }
     if (lease_is_needed(core, vip) && !tally_has_time_to_add(core, vip)) {

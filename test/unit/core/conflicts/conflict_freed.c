@@ -66,6 +66,23 @@ static void test_frames_of_a_known_holder_prolong_no_fault(void **unused)
     free(core);
 }
 
+/* A backup that starts first probes the address before it has heard the master's node. */
+static void test_the_fault_stops_blaming_unheard_peers_when_one_is_heard(void **unused)
+{
+    (void)unused;
+    struct core *core = new_core();
+    core->peer_heard = false;
+    tick(core, 1000);
+    step(core, 1000, frame);
+    assert_int_equal(core->arbiters[0].reason, REASON_ADDRESS_ANSWERED);
+    struct record record = record_of(1, 1, VIP_FAULT);
+    record.vips[0].ready = VIP_READY_NO;
+    hear(core, 1, &record);
+    assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    assert_int_equal(core->arbiters[0].reason, REASON_ADDRESS_USED);
+    free(core);
+}
+
 /* The goodbye comes before the addresses are removed. */
 static void test_it_waits_until_the_address_is_really_gone(void **unused)
 {
@@ -178,6 +195,7 @@ int main(void)
         cmocka_unit_test(test_it_claims_at_once_what_keepalived_gives_up),
         cmocka_unit_test(test_without_a_goodbye_it_asks_every_second),
         cmocka_unit_test(test_frames_of_a_known_holder_prolong_no_fault),
+        cmocka_unit_test(test_the_fault_stops_blaming_unheard_peers_when_one_is_heard),
         cmocka_unit_test(test_it_waits_until_the_address_is_really_gone),
         cmocka_unit_test(test_replies_do_not_hurry_the_probes_of_a_node_that_has_heard_no_peer),
         cmocka_unit_test(test_a_host_that_stays_is_left_alone),

@@ -104,6 +104,7 @@ uint64_t core_view_other_checks(const struct core *core, uint8_t vip)
     uint64_t ret = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const uint32_t checks = core->links[node].checks[vip];
+        /* Version 1.6.6 sometimes sends the hash of all checks [SPEC F8]. */
         if (checks != 0 && checks != config->checks && checks != config->service_checks)
             ret |= BIT(node);
     }

@@ -290,7 +290,6 @@ static int campaign(const struct options *options)
 
 static int rehearsal(const struct options *options)
 {
-    /* Release 1.2.0 accepted this combination, so it must not become an error. */
     if (options->has_mode) {
         fputs("vipgossip-sim: warning: --mode has no effect with --config; set mode in the "
               "configuration\n",

@@ -126,8 +126,6 @@ class Builder:
                 *settings["voters" if test == "voters" else "objects"].split(";"),
                 *settings["libraries"].split(";"),
                 "-Wl,--wrap=crypto_sign_detached,--wrap=crypto_sign_verify_detached",
-                "-Wl,--wrap=timing_lifetime,--wrap=sole_step,--wrap=sole_retry_at",
-                "-Wl,--wrap=split_brain_on_claim",
                 *settings["links"].split(";")]
 
     def program(self, test, changes, directory):

@@ -5,7 +5,7 @@ once in its file."""
 MUTANTS = {
     "preempt_delay has no deadline": {"core/holding/arbiter.c": [(
         "    deadline = earlier_if_pending(core, deadline, arbiter->ready_at);\n", "")]},
-    # The faults of 1.1.0 that only a judge of the clients' service finds.
+    # Faults that only a judge of the clients' service finds.
     "a delay holds back a failover": {"core/holding/own.c": [(
         "election_tier(core, vip, holder) > group->tier ||", "")]},
     "a broken standby is a successor": {"core/election/group.c": [(
@@ -13,8 +13,8 @@ MUTANTS = {
     "a taker that recovers pulls the VIP back": {"core/election/take.c": [(
         "take->has_held |= holds;", "")]},
     "a claim outlives the holder's recovery": {"core/election/election.c": [(
-        "(!members_can(core, node, CAN_WITHDRAW_CLAIM) ||",
-        "(true ||")]},
+        "VIP_CLAIMING && members_receiving_holders(core, vip) == 0)",
+        "VIP_CLAIMING && core->config.vip_count > vip)")]},
     "spreading moves any VIP": {"core/election/spread.c": [(
         "(core->spread.due[unit->vip] & BIT(to)) != 0;", "true;")]},
     "a returning node gets other VIPs": {"core/election/spread.c": [(
@@ -48,7 +48,7 @@ MUTANTS = {
         " && group_fitness(core, vip).tier != TIER_DRAINED &&", " &&")]},
     "held VIPs are never spread": {"core/election/spread.c": [(
         "balance(core, &plan);", "(void)balance;")]},
-    "VIPs are spread beside an earlier release": {"core/election/spread.c": [(
+    "VIPs are spread beside another configuration": {"core/election/spread.c": [(
         " && core_view_spread_blockers(core) == 0;", ";")]},
     "a holder forwards to nobody": {"core/holding/preserve.c": [(
         "entry == NULL || entry->preserved > 0 ?", "entry == NULL ?")]},
@@ -117,14 +117,9 @@ MUTANTS = {
     "the deadline is too long": {"core/holding/vip.c": [(
         ": mono_add(core->now, lifetime_ns(core));",
         ": mono_add(core->now, 4 * timing_detection(core->config.interval_ns));")]},
-    "the deadline is that of an earlier release": {"core/holding/vip.c": [(
+    "the deadline is the detection time": {"core/holding/vip.c": [(
         ": mono_add(core->now, lifetime_ns(core));",
         ": mono_add(core->now, timing_detection(core->config.interval_ns));")]},
-    "a node of an earlier release is hurried": {"core/base/timing.c": [(
-        "(struct pace){16, 75}", "(struct pace){29, 45}")]},
-    "a node of an earlier release is sent renewals": {"core/membership/records.c": [(
-        "!record_can(record, CAN_ACCEPT_RENEWALS)",
-        "false")]},
     "a change is told with the next beat only": {"core/beat.c": [(
         "if (before->flags != now->flags ||",
         "if (now->vip_count < VIPS_MAX)\n        return false;\n    if (")]},
@@ -230,8 +225,8 @@ MUTANTS = {
     "a node is given the time of one's own interval": {"core/detection/suspicion.c": [(
         "    uint64_t interval_ns = members_interval(member);\n    if (members_busy_vips",
         "    uint64_t interval_ns = core->config.interval_ns;\n    if (members_busy_vips"),
-        ("    uint64_t round_ns = timing_round(members_interval(member), member);",
-         "    uint64_t round_ns = timing_round(core->config.interval_ns, member);")]},
+        ("    uint64_t round_ns = timing_round(members_interval(member));",
+         "    uint64_t round_ns = timing_round(core->config.interval_ns);")]},
     "a claimant is waited for by one's own interval": {"core/holding/claim.c": [(
         "members_interval(member) > interval_ns)", "false)")]},
     "a new node does not wait for members": {"core/discovery/discovery.c": [(
@@ -265,9 +260,6 @@ QUORUM = {
         "if (!lease_is_needed(core, vip) || ", "if (true || ")]},
     "a majority does not wait for the old kernel": {"core/conflicts/leftover.c": [(
         "(lease_is_needed(core, vip) || was_sole(", "(was_sole(")]},
-    "the lease is shortened beside 1.0.0": {"core/quorum/candidate.c": [(
-        "record_can(&member->record, CAN_EXPECT_SHORT_LEASE);",
-        "true;")]},
     "M1: a grant counts from its receipt": {"core/quorum/candidate.c": [(
         "        electorate_grant(core, lease, ballot);",
         "        lease_grant(lease, voter, core->claim_now);")]},

@@ -53,7 +53,7 @@ UNITS = QUORUM_UNITS | {
     },
     "core_spread": {
         "spreading keeps a premature claim": {"core/holding/wait.c": [(
-            " || core->spread.is_active ?", " ?")]},
+            "waits = core->spread.is_active &&", "waits = false &&")]},
         "a node stays due for ever": {"core/election/spread.c": [("    expire_due(core);\n", "")]},
         "vacant VIPs ignore the loads": {"core/election/spread.c": [(
             "least_loaded(plan, unit->tied)", "least_loaded(plan, 0) | unit->tied")]},
@@ -87,8 +87,6 @@ UNITS = QUORUM_UNITS | {
             "fitness.has_failed || fitness.is_falling;", "fitness.has_failed;")]},
         "packets go to a dead node": {"core/holding/preserve.c": [(
             "core->members[node].state == MEMBER_DEAD", "false")]},
-        "an earlier release is told of connections": {"core/holding/preserve.c": [(
-            "is_old && preserved->count > 0 ?", "is_old && false ?")]},
         "sockets are aborted without another holder": {"core/holding/preserve.c": [(
             "return holder != NODE_NONE && holder != core->config.self;", "return true;")]},
         "conns is not told of another holder": {"core/holding/preserve.c": [(
@@ -114,9 +112,8 @@ UNITS = QUORUM_UNITS | {
         "a group has a standby only for its leading VIP": {"core/election/group.c": [(
             "EACH_BIT (other, group_vips(core, vip)) {\n        const",
             "EACH_BIT (other, BIT(vip)) {\n        const")]},
-        "an earlier release is trusted to wait": {"core/holding/sole.c": [(
-            "!members_can(core, node, CAN_WAIT_FOR_SOLE_HOLDER)",
-            "false")]},
+        "a sole holder need not say so": {"core/holding/sole.c": [(
+            "core->record.capabilities == 0", "false")]},
         "quick retries double the back-off": {"core/holding/arbiter.c": [(
             "        arbiter->fault_count--;\n", "")]},
     },
@@ -353,9 +350,6 @@ UNITS = QUORUM_UNITS | {
             "record->failed_check != ID_NONE", "true")]},
     },
     "core_timing": {
-        "a node of the first release gets fast rounds": {"core/base/timing.c": [(
-            "record_can(&member->record, CAN_EXPIRE_FAST)",
-            "true")]},
     },
     "core_beat_renewal": {
         "a heartbeat alone overlooks the own deadline": {"core/beat.c": [(
@@ -442,11 +436,11 @@ UNITS = QUORUM_UNITS | {
             "            vip_announce_again(core, vip);", "            (void)vip;")]},
     },
     "core_tenancy_shortfall": {
-        "ports are compared beside an older version": {"core/health/tenancy.c": [(
+        "ports are compared beside a trimmed record": {"core/health/tenancy.c": [(
             " || !all_compare_containers(core))", ")")]},
         "untested ports beat an unused one": {"core/health/tenancy.c": [(
             "best < SHORTFALL_UNTESTED ?", "false ?")]},
-        "a doubtful container never yields to an older version": {"core/health/tenancy.c": [(
+        "a doubtful container never yields beside a trimmed record": {"core/health/tenancy.c": [(
             "return !all_compare_containers(core) &&", "return false &&")]},
         "a refusing container outranks a drained node": {"core/election/election.c": [(
             "shortfall != SHORTFALL_REFUSING", "true")]},
@@ -502,8 +496,6 @@ UNITS = QUORUM_UNITS | {
             "vip_listen_until(core, vip, core->arbiters[vip].isolated_until);", "return;")]},
         "a node that cannot send blames its successor": {"core/holding/claim.c": [(
             "can_judge = !core->mute;", "can_judge = true;")]},
-        "nobody waits in place of an older holder": {"core/holding/wait.c": [(
-            "return releases_at_once ||", "return false ||")]},
         "spread balances while a holder is awaited": {"core/election/spread.c": [(
             " || why_failover_waits(core, vip) != REASON_NONE", "")]},
         "a node claims in the middle of a reload": {"core/holding/wait.c": [(
@@ -514,8 +506,6 @@ UNITS = QUORUM_UNITS | {
             "return fails_checks(", "return false && fails_checks(")]},
         "a broken node stands back for no broken one": {"core/election/group.c": [(
             " || !group_fitness(core, vip).passes_checks", "")]},
-        "a downgrade leaves a node cut off": {"core/detection/reach.c": [(
-            "return peers != 0;", "return false;")]},
         "a claimant does not test its link": {"core/holding/wait.c": [(
             "reach_test_ends(core, vip, holder, tests_began(core, vip))", "NO_WAIT")]},
         "a node recovers when the evidence goes": {"core/detection/reach.c": [(

@@ -82,8 +82,7 @@ static bool all_vips_are_on_link(const struct doctor *doctor, const char *interf
     return true;
 }
 
-/* Returns whether a VIP on this interface has, or would get, scope host. Older versions of
- * vipgossip always use that scope. */
+/* Returns whether a VIP on this interface has, or would get, scope host. */
 static bool has_scope_host(const struct doctor *doctor, const char *interface)
 {
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);

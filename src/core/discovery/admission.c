@@ -346,16 +346,12 @@ void admission_handle_beacon(struct discovery *discovery, const struct beacon *b
     bool fresh = is_fresh(discovery, beacon);
     if (fresh)
         handle_fresh(discovery, beacon, &refusal);
-    /* Version 1.0.0 ignores BEACON_YIELDS, and would admit this node while the name's owner is
-     * down. */
-    if (discovery->yields && fresh && beacon->refusal != REFUSAL_NAME)
-        return;
     bool asks = !is_known(discovery, beacon) && !fresh;
     if ((!asks && (beacon->flags & BEACON_WANTS_REPLY) == 0) || (!fresh && !may_reply(discovery)))
         return;
     /* Reply to the authenticated addresses, never to the datagram's source. */
     struct discovery_send *reply = admission_send(discovery, &beacon->sender);
-    reply->reply_nonce = discovery->yields && beacon->refusal != REFUSAL_NAME ? 0 : beacon->nonce;
+    reply->reply_nonce = beacon->nonce;
     reply->wants_reply = asks;
     reply->lists_members =
         refusal.why == REFUSAL_NONE && beacon->digest != roster_digest(discovery);

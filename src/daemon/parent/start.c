@@ -167,8 +167,8 @@ static int open_control(struct parent *parent)
 }
 
 /* Returns true for the main process of a task that Swarm starts beside the task that it replaces.
- * stack.yml sets the variable, whose name lacks our prefix because earlier releases refuse unknown
- * ones. A daemon that `docker exec` starts inherits it, but is not process 1 or its child. */
+ * stack.yml sets the variable, whose name lacks our prefix.
+ * A daemon that `docker exec` starts inherits it, but is not process 1 or its child. */
 static bool is_started_first(void)
 {
     const char *value = getenv("SWARM_START_FIRST");

@@ -13,7 +13,7 @@ static const struct image_row *find_exact(const char *name)
 }
 
 /* Finds the row of a name that has a number too many or too few, as in KEEPALIVED_VIRTUAL_IP_2. The
- * daemon cannot accept these, because nodes of earlier releases would disagree about the VIP. */
+ * daemon ignores these, as the images do. */
 static const struct image_row *find_similar(struct arena *arena, const char *name)
 {
     size_t length = strlen(name);

@@ -103,8 +103,7 @@ static void add_vip_links(struct plan *plan, struct links *links, unsigned node,
 /*
  * Makes sure that heartbeats use VRRP's interfaces, the only ones known to reach the other hosts.
  * The daemon uses the first CONF_PATHS_MAX of: heartbeat_interface, the links of IPv4 VIPs, those
- * of IPv6 VIPs, and the routes to `join`. heartbeat_interface is set only if necessary, because
- * 1.0.0 rejects that key.
+ * of IPv6 VIPs, and the routes to `join`. heartbeat_interface is set only if necessary.
  */
 static void retain_vrrp_links(struct plan *plan, unsigned node)
 {

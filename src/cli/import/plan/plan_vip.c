@@ -450,7 +450,7 @@ static const char *lowest_address(const struct plan_vip *vip)
 /*
  * Names a VIP after its lowest address. VIPs on different links may share a link-local address; all
  * but one then get a suffix, regardless of their order in the file. A host with only one of these
- * VIPs uses no suffix, as in release 1.0.0, so its name may differ; import cannot detect that.
+ * VIPs uses no suffix, so its name may differ; import cannot detect that.
  */
 static const char *name_of_vip(struct plan *plan, const struct plan_vip *vip)
 {

@@ -46,7 +46,7 @@ struct response {
 enum vote_answer {
     VOTE_GRANTED,
     VOTE_PROMISED,  /* the vote is promised to `holder` for `rest_ms` */
-    VOTE_DEFERRED,  /* only from other versions: the voter prefers `holder` */
+    VOTE_DEFERRED,  /* reserved: accepted, but never sent */
     VOTE_ABSTAINED, /* the voter has restarted, and may have promised its vote */
     VOTE_REFUSED,   /* the lease is too long, or the voter has another mode */
     VOTE_ANSWER_COUNT,

@@ -121,9 +121,8 @@ static struct nl_msg *route_request(const struct job *job, int type,
     return message;
 }
 
-/* Parks an IPv4 address. It carries our mark, so that older versions remove it at startup. Its
- * route in the local table is deleted in the same system call, so that killing this process cannot
- * leave that route behind. */
+/* Parks an IPv4 address. Its route in the local table is deleted in the same system call, so that
+ * killing this process cannot leave that route behind. */
 static void put_ipv4(const struct job *job, const struct conf_address *address)
 {
     const struct rtnetlink_item item = {.verb = RTNETLINK_RENEW,

@@ -268,6 +268,6 @@ const char *assignment_status(const struct assignment *assignment, const struct 
 
     if (view->holder == NODE_NONE || !is_needed)
         return NULL;
-    /* Older releases do not report the assignment, but a reply to a ping proves the move. */
+    /* A trimmed record does not report the assignment, but a reply to a ping proves the move. */
     return assigned_name(state == ASSIGNED_UNKNOWN && view->verified != 0 ? ASSIGNED_YES : state);
 }

@@ -287,7 +287,7 @@ static void mute_nd(struct transaction *work, uint8_t type, uint8_t option, cons
 }
 
 /* Drops frames that the kernel generates. A frame sent from a socket comes from a program that now
- * manages the VIP, such as keepalived or an older vipgossip; it passes and disables the guard
+ * manages the VIP, such as keepalived; it passes and disables the guard
  * table. */
 static void put_mute(struct transaction *work)
 {

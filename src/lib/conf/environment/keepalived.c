@@ -266,8 +266,8 @@ static bool lists_peers(const struct image_variable *all)
 }
 
 /* Derives a port from the router id, as two containers on one host need different ports. Returns 0
- * for the default port. A cluster with a peer list keeps the default, so that an upgraded node
- * still reaches nodes that run an earlier release. */
+ * for the default port. A cluster with a peer list keeps the default. All nodes must derive
+ * the same port, also during an upgrade. */
 static uint16_t router_port(const struct image_variable *all)
 {
     const unsigned id = lists_peers(all) ? 0 : image_router_id(all);

@@ -151,8 +151,8 @@ static const char *weight_of(const struct image_tracked *tracked)
     return tracked->is_reverse && tracked->weight[0] == '-' ? tracked->weight + 1 : tracked->weight;
 }
 
-/* Returns false for an entry that no check can express. It is skipped with a note, because earlier
- * releases started with any value. */
+/* Returns false for an entry that no check can express. It is skipped with a note, because the
+ * images start with any value. */
 static bool is_supported(const struct image_tracked *tracked)
 {
     struct conf_error unused;

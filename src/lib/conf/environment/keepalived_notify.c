@@ -74,16 +74,8 @@ static bool find_script(struct call *call)
  * line, is not shipped with vipgossip. */
 static void read_call(const char *text, struct call *ret)
 {
-    const char *path = text + strcspn(text, "/");
-
     *ret = (struct call){.notify = image_notify(text)};
     ret->can_run = find_script(ret);
-    if (ret->can_run)
-        return;
-    /* Up to release 1.4, the script began at the first slash of any text, as in ["/notify.sh"]. */
-    (void)snprintf(ret->script, sizeof(ret->script), "%.*s", (int)strcspn(path, " \"'"), path);
-    ret->notify.length = 0;
-    ret->can_run = is_program(ret->script);
 }
 
 static int add_section(struct conf_target *target, const struct conf_place *place,

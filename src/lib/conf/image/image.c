@@ -16,9 +16,8 @@
  * The images' default priorities. Only arcts derives them from the state. Elsewhere a MASTER keeps
  * the address by starting first, which has no counterpart here, so the state breaks the tie.
  *
- * Up to release 1.4, every node had 150. Each MASTER is above that and each BACKUP below, so the
- * MASTER also wins while only one of the two is upgraded. A node without a state keeps that
- * released default, although shawly's image has 100; only arcts' image takes it for a MASTER.
+ * A node without a state has 150, between MASTER and BACKUP, although shawly's image has 100; only
+ * arcts' image takes it for a MASTER.
  */
 static const uint8_t osixia[IMAGE_STATES] = {150, [IMAGE_MASTER] = 151, [IMAGE_BACKUP] = 149};
 static const uint8_t shawly[IMAGE_STATES] = {150, [IMAGE_MASTER] = 151, [IMAGE_BACKUP] = 100};
@@ -37,8 +36,7 @@ const struct image_row image_rows[] = {
     {"VIRTUAL_IP", IMAGE_ADDRESSES, .priorities = shawly, .differing_default = 100},
     {"VIRTUAL_IPADDRESS_#", IMAGE_ADDRESSES, .priorities = arcts},
     {"VIRTUAL_IPADDRESS_EXCLUDED_#", .role = IMAGE_ADDRESSES},
-    /* The mask is ignored: a prefix must match on all nodes, and earlier releases do not read this
-     * variable. */
+    /* The mask is ignored: a prefix must match on all nodes, also during an upgrade. */
     {"VIRTUAL_MASK", IMAGE_MASK, .why = "the address of a VIP needs no prefix"},
     {"INTERFACE", .role = IMAGE_INTERFACE},
     {"TRACK_INTERFACE_#", .role = IMAGE_TRACK},

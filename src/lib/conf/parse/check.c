@@ -112,7 +112,7 @@ static int fail_url(const struct conf_place *place, const char *text)
                      at != NULL ? "..." : "", length < 64 ? (int)length : 64, shown);
 }
 
-/* Accepts more than conf_url_parse(), as earlier releases did. A URL that libcurl refuses makes its
+/* Accepts more than conf_url_parse(). A URL that libcurl refuses makes its
  * check fail, but does not stop the daemon. */
 static int parse_url(struct conf_input *in)
 {

@@ -46,7 +46,7 @@ static struct conf_place place_of_vip(const struct conf_draft *draft, int index)
                     variable_of(vip));
 }
 
-/* Refuses `join = no`. Release 1.0.0 read "no" as a host name, which opened the cluster, so it is
+/* Refuses `join = no`. As a host name, "no" would open the cluster, so it is
  * not safe to assume either an open or a closed cluster. */
 static int fail_join_off(const struct conf_draft *draft)
 {

@@ -125,12 +125,11 @@ static void a_host_that_met_its_namesake_stays_out_while_that_is_down(void **sta
     pass(NS_PER_M);
     receive(reply_of("b", 2, REFUSAL_NONE));
     assert_true(discovery.barred);
-    assert_int_equal(actions.send_count + discovery.peer_count, 0);
+    assert_int_equal(discovery.peer_count, 0);
     struct beacon call = reply_of("b", 2, REFUSAL_NONE);
     call.reply_nonce = 0;
     receive(call);
     assert_int_equal(actions.send_count, 1);
-    assert_int_equal(actions.sends[0].reply_nonce, 0); /* no release admits it on that */
     assert_int_equal(own_beacon().flags, BEACON_YIELDS);
 }
 

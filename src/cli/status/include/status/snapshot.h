@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
  * snapshot: the daemon's status, parsed once. The structs follow from the schema in ipc/status.h.
- * An older daemon omits keys, which is not an error. A value of another type counts as missing.
+ * The daemon of the previous release omits new keys, which is not an error. A value of another type
+ * counts as missing.
  */
 #pragma once
 

@@ -91,7 +91,7 @@ enum conf_storage {
 enum conf_keyword_flag {
     CONF_LIST = 1 << 0,
     CONF_RESTART = 1 << 1,      /* a change needs a restart (node keys: only the local node's) */
-    CONF_HASH_IF_SET = 1 << 2,  /* not hashed while zero, as older releases lack it [SPEC D9] */
+    CONF_HASH_IF_SET = 1 << 2,  /* not hashed while zero, so a new key keeps the hash [SPEC D9] */
     CONF_SELECTS_KIND = 1 << 3, /* the key determines the kind of check */
     CONF_HTTPS_ONLY = 1 << 4,
     CONF_RETAINS_RESULT = 1 << 5, /* a check keeps its result when a reload changes this key */

@@ -22,7 +22,8 @@
 /* The body of an offer: the sender's MAC address, and its IPv4 address on the link or zero. */
 #define MESSAGE_OFFER_BYTES 10
 
-/* A flag of MESSAGE_READY: the sender tests the path with a UDP datagram too [SPEC C4]. */
+/* A flag of MESSAGE_READY: the sender tests the path with a UDP datagram too. Only version 1.6.6
+ * reads it [SPEC C2]. */
 #define MESSAGE_READY_PROBES_BY_UDP 1U
 
 /* The longest list of connections [SPEC C3], and the longest inventory [SPEC R137]. */

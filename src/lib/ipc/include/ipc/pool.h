@@ -28,7 +28,7 @@ struct ipc_port {
 
 /* The state of vipgossip.egress on one node. The values travel between nodes [SPEC R137]. */
 enum ipc_egress {
-    IPC_EGRESS_UNKNOWN, /* the node runs a release before 1.4 */
+    IPC_EGRESS_UNKNOWN, /* the node's inventory has not arrived */
     IPC_EGRESS_OFF,
     IPC_EGRESS_WANTED, /* a container has the label, but none can use the address */
     IPC_EGRESS_READY,  /* a container uses it as its source while the node holds it */

@@ -200,10 +200,8 @@ def test_upgrade_runs_the_stop_script_as_root_only_with_the_socket_enabled(three
     three.cluster.wait_holder("n1")
     units = ("vipgossip-scripts.socket", "vipgossip-scripts.service")
     assert three.run("is-active", *units).split() == ["inactive", "inactive"]
-    # Up to 1.6.0, the socket started its service only on demand.
-    three.call("sed", "-i", "/^Wants=/d", f"/lib/systemd/system/{units[0]}")
     three.run("enable", "--now", units[0])
-    assert three.run("is-active", *units).split() == ["active", "inactive"]
+    assert three.run("is-active", *units).split() == ["active", "active"]
     install(three, packages[2])
     three.cluster.wait_holder("n1")
     three.run("stop", "vipgossipd")

@@ -49,9 +49,8 @@ def named(thing):
 def folder():
     if reason := systemd.missing() or roots.missing():
         pytest.skip(reason)
-    for which in release.EARLIER:
-        if earlier.git("cat-file", "-e", which).returncode != 0:
-            pytest.skip(f"commit {which} is not in this clone (git fetch --unshallow)")
+    if earlier.git("cat-file", "-e", earlier.commit()).returncode != 0:
+        pytest.skip("the previous release is not in this clone (git fetch --unshallow)")
     return release.folder()
 
 
@@ -72,7 +71,7 @@ class Site:
         self.way = None
         self.clean = None
         self.is_clean = True
-        # The open cluster is that of the quick start. The earlier release knows only closed ones.
+        # The open cluster is that of the quick start.
         self.configurations = {"closed.conf": cluster.config,
                                "open.conf": {**cluster.config, "node": {"n1": {"priority": 200}}}}
         (files / "cluster.key").touch(0o600)
@@ -151,13 +150,6 @@ class Site:
         return self.way.inventory() ^ self.clean
 
 
-def earlier_releases(host):
-    """Lists the releases from which that host is upgraded. An emulated host gets only the last."""
-    if host not in UPGRADED:
-        return ()
-    return release.EARLIER[:1] if host is guest.Arm64 else release.EARLIER
-
-
 def gather(files, host, folder, shell_rpm):
     """Copies what that host may see."""
     for path in folder.iterdir():
@@ -166,9 +158,9 @@ def gather(files, host, folder, shell_rpm):
     shutil.copy(shell_rpm, files / "shell.rpm")
     if host is hosts.Debian:
         shutil.copy(next(folder.glob("*-linux-arm64.tar.gz")), files / "other.tar.gz")
-    for which in earlier_releases(host):
-        shutil.copy(release.earlier_package(which, host.architecture), files / f"{which}.deb")
-        netns.run("dpkg-deb", "-x", str(files / f"{which}.deb"), str(files / which))
+    if host in UPGRADED:
+        shutil.copy(release.earlier_package(host.architecture), files / "earlier.deb")
+        netns.run("dpkg-deb", "-x", str(files / "earlier.deb"), str(files / "earlier"))
 
 
 @pytest.fixture(scope="module")
@@ -279,15 +271,15 @@ def replace_drained(site, install):
     assert times and times <= event_times(site)
 
 
-def upgrade_with_stored_state(site, which):
-    site.way.install_earlier(which)
+def upgrade_with_stored_state(site):
+    site.way.install_earlier()
     site.start("closed.conf")
     site.sh("vipgossip drain")
     site.wait_served("n2")
     site.wait(lambda: site.ask("status")["drain"]["kept"], "the drain is stored")
     replace_drained(site, site.way.upgrade_earlier)
-    if isinstance(site.way, ways.Deb) and which == release.EARLIER[0]:
-        replace_drained(site, lambda: site.way.install_earlier(which))
+    if isinstance(site.way, ways.Deb):
+        replace_drained(site, site.way.install_earlier)
     site.sh("vipgossip undrain")
     site.wait_well()
     # `cmake --install` leaves directories that are not vipgossip's alone.
@@ -300,8 +292,8 @@ def upgrade_with_stored_state(site, which):
 def test_it_is_installed_fails_over_upgrades_and_leaves_nothing(boot, host, way):
     site = boot(host, way)
     install_and_fail_over(site)
-    for which in earlier_releases(host):
-        upgrade_with_stored_state(site, which)
+    if host in UPGRADED:
+        upgrade_with_stored_state(site)
     site.is_clean = True
 
 
@@ -377,19 +369,16 @@ def test_a_removal_deletes_the_watcher_and_only_a_purge_the_boot_order(boot, way
     site.is_clean = True
 
 
-@pytest.mark.parametrize("package", ["vipgossip_*.deb",
-                                     *(f"{which}.deb" for which in release.EARLIER)])
+@pytest.mark.parametrize("package", ["vipgossip_*.deb", "earlier.deb"])
 def test_the_tarball_outlives_the_purge_of_a_deb_that_it_has_replaced(boot, package):
     site = boot(hosts.Debian, ways.Tarball)
     site.sh(f"dpkg -i /mnt/{package}")
     site.start("closed.conf")
-    said = site.sh("""dpkg -r vipgossip; cd /tmp; tar -xf /mnt/*-linux-amd64.tar.gz
-        vipgossip-*-amd64/install 2>&1""")
-    remedy = re.findall(r"Prevent that with: (.*)", said)
-    assert bool(remedy) == (package == f"{release.EARLIER[-1]}.deb"), said
+    site.sh("""dpkg -r vipgossip; cd /tmp; tar -xf /mnt/*-linux-amd64.tar.gz
+        vipgossip-*-amd64/install""")
     site.sh(ways.WRITE_BOOT_ORDER)
-    site.sh("\n".join([*remedy, "dpkg -P vipgossip", "systemctl is-enabled vipgossipd",
-                       "systemctl restart vipgossipd vipgossip-serve"]))
+    site.sh("""dpkg -P vipgossip; systemctl is-enabled vipgossipd
+        systemctl restart vipgossipd vipgossip-serve""")
     site.wait_well()
     assert has_boot_order(site)
 

@@ -10,8 +10,8 @@ import subprocess
 import tempfile
 import time
 
-from lab import netns, network
-from shipped import hosts, release, unpacked
+from lab import netns, network, roots
+from shipped import hosts, unpacked
 
 PACKAGES = ["?essential", "mawk", "kmod", "passwd", "busybox-static", "docker.io", "apparmor",
             *hosts.SYSTEM]
@@ -97,7 +97,7 @@ class Arm64(hosts.Host):
     machine = ["qemu-system-aarch64", "-M", "virt", "-cpu", "cortex-a72"]
 
     def __init__(self, place: network.Host, files: pathlib.Path) -> None:
-        root = unpacked.root(self.architecture, [self.kernel, *PACKAGES, *release.libraries()])
+        root = unpacked.root(self.architecture, [self.kernel, *PACKAGES, *roots.group("run")])
         image = disk(root)
         self.directory = tempfile.TemporaryDirectory(prefix="vg-guest-")
         initramfs = pathlib.Path(self.directory.name, "initramfs")

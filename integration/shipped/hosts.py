@@ -8,7 +8,7 @@ import subprocess
 import time
 
 from lab import chroot, engine, netns, network, roots, systemd
-from shipped import release, unpacked
+from shipped import unpacked
 
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 SYSTEM = ["systemd", "systemd-sysv", "dbus", "iproute2", "nftables", "rpm"]
@@ -60,7 +60,7 @@ class Debian(Host):
             raise
 
     def root(self) -> pathlib.Path:
-        return roots.debian([*SYSTEM, *release.libraries()])
+        return roots.debian([*SYSTEM, *roots.group("run")])
 
     def enter(self) -> list[str]:
         return ["nsenter", "-t", str(self.machine.init), "-m", "-p", "-u", "-i", "-n"]

@@ -8,20 +8,10 @@ import subprocess
 
 from lab import chroot, earlier, paths, registry, roots
 
-# The releases from which users upgrade.
-EARLIER = (earlier.commit()[:7], earlier.OLDEST[:7])
-# Their libraries that this tree may not need any more, with their packages.
-EARLIER_LIBRARIES = {"libmsgpackc.so.2": "libmsgpackc2", "libnl-3.so.200": "libnl-3-200",
-                     "libnl-route-3.so.200": "libnl-route-3-200"}
 BUILD_SECONDS = 3600
 MACHINES = {"amd64": "x86_64", "arm64": "aarch64", "armhf": "armv7hl"}
 SOURCES = ("CMakeLists.txt", "LICENSE", "*.md", "*.example", "docs/**/*", "proto/**/*",
            "scripts/**/*", "src/**/*", "test/lib/*", "test/sim/*")
-
-
-def libraries() -> list[str]:
-    """Lists the packages that the .deb of this tree or of EARLIER depends on."""
-    return sorted({*roots.group("run"), *EARLIER_LIBRARIES.values()})
 
 
 def builder() -> chroot.Chroot:
@@ -64,8 +54,9 @@ def folder(anew: bool = False) -> pathlib.Path:
     return made
 
 
-def earlier_package(which: str, architecture: str) -> pathlib.Path:
-    """Returns the .deb of one of EARLIER, which is built once and kept."""
+def earlier_package(architecture: str) -> pathlib.Path:
+    """Returns the .deb of the previous release, which is built once and kept."""
+    which = earlier.commit()[:7]
     package = roots.CACHE / f"vipgossip_{which}_{architecture}.deb"
     if package.exists():
         return package
@@ -74,8 +65,6 @@ def earlier_package(which: str, architecture: str) -> pathlib.Path:
     root = builder()
     try:
         subprocess.run(["tar", "-C", root.root, "-x"], input=archive.stdout, check=True)
-        # The script of the oldest would take a library of another processor for this machine's.
-        root.call("/root/install-deps", "package")
         made = root.call("/src/scripts/package", "--arch", architecture, "/out").split()[-1]
         pathlib.Path(shutil.copy(root.root / made.lstrip("/"),
                                  package.with_suffix(".draft"))).rename(package)

@@ -2,7 +2,7 @@
 """How each artifact is installed, run and removed: the commands of docs/INSTALL.md."""
 import shlex
 
-from shipped import hosts, release
+from shipped import hosts
 
 PAGE = "0.0.0.0:9712"
 PEER = "10.77.0.2 peer.test"
@@ -50,9 +50,9 @@ class Way:
     def purge(self) -> None:
         raise NotImplementedError
 
-    def install_earlier(self, which: str) -> None:
+    def install_earlier(self) -> None:
         """Puts programs and units where `cmake --install` does."""
-        self.host.sh(f"""rm -rf /tmp/earlier; cp -R {self.shared}/{which} /tmp/earlier
+        self.host.sh(f"""rm -rf /tmp/earlier; cp -R {self.shared}/earlier /tmp/earlier
             cd /tmp/earlier
             mv lib/systemd usr/lib
             sed -i -E 's,/usr/(s?bin/vipgossip),/usr/local/\\1,' usr/lib/systemd/system/*
@@ -96,8 +96,8 @@ class Deb(Way):
     def install(self) -> None:
         self.host.sh(f"dpkg -i {self.shared}/vipgossip_*.deb")
 
-    def install_earlier(self, which: str) -> None:
-        self.host.sh(f"dpkg -i {self.shared}/{which}.deb")
+    def install_earlier(self) -> None:
+        self.host.sh(f"dpkg -i {self.shared}/earlier.deb")
 
     def remove(self) -> None:
         self.host.sh("dpkg --remove vipgossip")
@@ -187,14 +187,12 @@ class Image(Way):
     def install(self) -> None:
         self.host.sh(f"docker load -i {self.shared}/vipgossip-*-image-*.tar.gz")
 
-    def install_earlier(self, which: str) -> None:
-        """Mounts the programs and libraries of the earlier image into this one."""
+    def install_earlier(self) -> None:
+        """Mounts the programs of the earlier image into this one."""
         self.install()
-        self.mounts = " ".join(f"-v {self.shared}/{which}/{path}:/{path}:ro" for path in (
+        self.mounts = " ".join(f"-v {self.shared}/earlier/{path}:/{path}:ro" for path in (
             "usr/sbin/vipgossipd", "usr/bin/vipgossip", "usr/libexec/vipgossip/vipgossip-engine",
             "usr/libexec/vipgossip/vipgossip-checker", "usr/libexec/vipgossip/vipgossip-serve"))
-        for name in release.EARLIER_LIBRARIES:
-            self.mounts += f" -v $(realpath /usr/lib/$(uname -m)-linux-gnu/{name}):/lib/{name}:ro"
 
     def upgrade_earlier(self) -> None:
         self.mounts = ""

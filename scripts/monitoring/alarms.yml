@@ -16,14 +16,9 @@ groups:
             * on (job, instance) group_left (cluster) vipgossip_build_info
           )
 
-      # Releases before 1.4 do not say whether they are isolated, but then have no verdict.
       - record: instance:vipgossip_isolated:bool
         expr: |
           vipgossip_isolated * on (job, instance) group_left (cluster) vipgossip_build_info
-          or on (job, instance)
-          (0 * vipgossip_build_info and on (job, instance) vipgossip_vip_served)
-          or on (job, instance)
-          instance:vipgossip_nodes_alive:sum == 1
 
       # A node that hears fewer nodes than another one does is probably the one at fault. So is
       # one that is isolated, while another node is not.
@@ -235,11 +230,11 @@ groups:
             Run `vipgossip status` on any node to see which node differs and how to fix it.
 
       # A rolling update or a database switchover looks like a failure, but a few of them make a
-      # VIP flap only briefly. Releases before 1.4 only count the moves.
+      # VIP flap only briefly.
       - alert: VipgossipVipFlaps
         expr: |
           max by (cluster, vip) (
-            (vipgossip_vip_flapping or vipgossip_vip_moves >= bool 12)
+            vipgossip_vip_flapping
             * on (job, instance) group_left (cluster) instance:vipgossip_trusted:info
           ) == 1
         for: 5m

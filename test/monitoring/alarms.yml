@@ -26,8 +26,8 @@ tests:
         values: 1x200
       - series: vipgossip_vip_tier{job="v", instance="a", vip="web"}
         values: 0x100 1 2x99
-      - series: vipgossip_vip_moves{job="v", instance="a", vip="web"}
-        values: 0x100 1x100
+      - series: vipgossip_vip_flapping{job="v", instance="a", vip="web"}
+        values: 0x200
       - series: vipgossip_vip_unverified{job="v", instance="a", vip="web"}
         values: 1x200
       - series: vipgossip_vip_verified{job="v", instance="b", vip="web"}
@@ -97,8 +97,8 @@ tests:
         values: 1x300
       - series: vipgossip_status{job="v", instance="c"}
         values: 1x300
-      - series: vipgossip_vip_moves{job="v", instance="a", vip="flaps"}
-        values: 0 3 6 9 12x100 0x190
+      - series: vipgossip_vip_flapping{job="v", instance="a", vip="flaps"}
+        values: 0x3 1x100 0x190
       - series: vipgossip_status{job="v", instance="a"}
         values: 2x300
     alert_rule_test:

@@ -16,11 +16,12 @@ OK, WARNING, CRITICAL = range(3)
 
 def node(name, sees="alive alive alive", status=OK, cluster="one", holder="n1", **vip):
     """Returns a node's samples. `sees` has the states of n1, n2 and so on; `vip` overrides the
-    metrics of the VIP web, and None removes one."""
+    metrics of the VIP web, and None removes one. A node without `served` is isolated."""
     target = f'job="v",instance="{name}"'
     vip = {"served": 1, "holders": int(bool(holder)), "in_kernel": int(name == holder), **vip}
     samples = {f'build_info{{{target},cluster="{cluster}",node="{name}"}}': 1,
                f"status{{{target}}}": status,
+               f"isolated{{{target}}}": int(vip["served"] is None),
                f'vip_holder{{{target},vip="web",node="{holder}"}}': holder and 1}
     samples |= {f'vip_{key}{{{target},vip="web"}}': value for key, value in vip.items()}
     samples |= {f'node_state{{{target},node="n{number}",vipgossip_node_state="{state}"}}':
@@ -80,7 +81,7 @@ class Observers(unittest.TestCase):
 
     def test_a_node_that_hears_nobody_is_named_and_not_believed(self):
         deaf = node("n3", "dead dead alive", CRITICAL, holder="n2", served=0, holders=2, tier=1,
-                    moves=20, unverified=1, standby_missing=1)
+                    flapping=1, unverified=1, standby_missing=1)
         self.expect(node("n1") | node("n2") | deaf, alerts("NodeIsolated n3", "Warning"),
                     shows_status(WARNING), shows_nodes("alive alive alive"), shows_served(1),
                     shows_holders("n1"))

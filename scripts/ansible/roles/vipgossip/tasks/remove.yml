@@ -20,7 +20,7 @@
     enabled: false
   when: __vipgossip_program.stat.exists
 
-# An earlier release does not know the option.
+# A failure must not prevent the removal.
 - name: Clean up after kept connections
   ansible.builtin.command:
     argv: ["{{ __vipgossip_daemon }}", --cleanup]

@@ -101,8 +101,8 @@ def pytest_collection_modifyitems(config, items):
 
 
 def pytest_collection_finish(session):
-    """Builds the previous release now, so that no test spends its time limit on that. Only long
-    tests may ask for an older one, and a main path for none."""
+    """Builds the previous release now, so that no test spends its time limit on that. A main path
+    must not need it."""
     if netns.PRIVILEGES == "none":
         return
     modules = {item.module for item in session.items if not item.get_closest_marker("main_path")}

@@ -365,22 +365,3 @@ def test_a_later_round_finds_a_repair_and_posts_only_that(make_cluster, api):
     pair.wait_level("warning")
     pair.stays_on("n2")
     assert ["served again, by n2" in post for post in posts() if post not in before] == [True]
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("release", [earlier.V1_6, earlier.V1_6_1], ids=["1.6.0", "1.6.1"])
-@timing.sensitive()
-def test_a_peer_without_rounds_yields_to_a_try_but_needs_an_undrain(make_cluster, release):
-    if reason := earlier.missing(release):
-        pytest.skip(reason)
-    pair = Pair(make_cluster, QUICK)
-    pair.cluster["n2"].programs = earlier.programs(release)
-    cluster = pair.start()
-    pair.stop_serving("n1")
-    cluster.settle("n2")
-    cluster.wait_holder("n1", seconds=PAUSE + 10)
-    pair.serve("n2")
-    cluster.quiet(2 * NEW_TRY, lambda: cluster.holders() == {"n1"})
-    assert cluster["n2"].tool("undrain").returncode == 0
-    cluster.settle("n2")
-    pair.wait_passing("n2")

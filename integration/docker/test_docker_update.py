@@ -138,11 +138,11 @@ def measure(site, request, capsys):
 
 
 @pytest.fixture
-def image_1_4(site):
-    if reason := earlier.missing(earlier.V1_4):
+def previous_image(site):
+    if reason := earlier.missing():
         pytest.skip(reason)
-    programs = earlier.programs(earlier.V1_4)
-    return derive_image(site, "1.4", lambda to: shutil.copytree(programs, to, dirs_exist_ok=True))
+    return derive_image(site, "previous",
+                        lambda to: shutil.copytree(earlier.programs(), to, dirs_exist_ok=True))
 
 
 def begin_overlap(site):
@@ -268,19 +268,11 @@ def test_a_second_daemon_that_is_started_by_mistake_exits_with_its_error(site, c
     assert load.failed() == 0 and all_containers(site) == before
 
 
-def test_an_image_of_1_4_with_this_stack_file_is_rolled_back_at_no_cost(measure, image_1_4):
-    assert measure("rollback_completed", image=image_1_4) == [0, 0]
-
-
-def test_the_stack_file_of_1_4_runs_either_image_and_is_upgraded_start_first(site, measure,
-                                                                             image_1_4):
-    def images():
-        return {host.sh(f"docker ps -f name={SERVICE} --format '{{{{.Image}}}}'")
-                for host in site.all}
-
-    stack = earlier.git("show", f"{earlier.V1_4}:scripts/container/stack.yml").stdout
-    for image in (image_1_4, f"{IMAGE}:latest", image_1_4):
-        measure("completed", stack=stack, image=image)
-        assert images() == {image}
-    assert max(measure("completed")) <= TAKEOVER_MS
-    assert images() == {f"{IMAGE}:latest"}
+def test_the_previous_release_is_upgraded_and_can_be_deployed_again(site, measure, previous_image):
+    previous = {"image": previous_image,
+                "stack": earlier.git("show",
+                                     f"{earlier.commit()}:scripts/container/stack.yml").stdout}
+    for arguments in (previous, {"image": f"{IMAGE}:latest"}):
+        assert max(measure("completed", **arguments)) <= TAKEOVER_MS
+        assert {host.sh(f"docker ps -f name={SERVICE} --format '{{{{.Image}}}}'")
+                for host in site.all} == {arguments["image"]}

@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import earlier, network, timing
+from lab import network, timing
 from lab.hooks import with_hooks
 
 MAC = "02:00:5e:10:00:01"
@@ -153,11 +153,8 @@ def test_clients_do_not_wait_out_the_tolerance_for_a_lost_keeper(make_cluster, n
 
 @pytest.mark.long
 @pytest.mark.two_holders("the kernel of a host without power")
-def test_a_standby_of_an_earlier_release_waits_too(make_cluster):
-    if reason := earlier.missing(earlier.V1_2):
-        pytest.skip(reason)
+def test_a_standby_without_the_setting_waits_too(make_cluster):
     cluster = make_cluster(2)
-    cluster["n2"].programs = earlier.programs(earlier.V1_2)
     cluster["n1"].write_config({**cluster.config, "pause_tolerance": "4s"})
     before = started(cluster).changes()
     for what in ("host", "daemon", "link"):

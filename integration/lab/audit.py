@@ -24,7 +24,6 @@ QUORUM_CAUSES = {
     "late standby": "the standby starts only afterwards",
     "frozen with mac": "the VIP has `mac`, the daemon is frozen",
     "no kernel lease": "`kernel_lease` is `off`",
-    "old standby": "the standby runs 1.1 or older",
     "one name": "no two machines run under one name",
 }
 

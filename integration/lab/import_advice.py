@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: MIT
 """An operator who does what `vipgossip import` prints, and nothing else.
 
-The operator recognises each step by its key words, and also follows the harmful advice of 1.6.2.
-A test of that release therefore fails for what its clients suffer, not for its wording.
+The operator recognises each step by its key words.
 """
 import re
 
@@ -30,7 +29,6 @@ class Operator:
     def follow(self) -> None:
         """Fails at a listed step that it does not understand, so that no new advice is ignored."""
         steps = {r"'exit 1' after that command, as in: (.*)": self.replace_stop,
-                 r"Where it stops keepalived, exit with status (1) instead": self.exit_instead,
                  r"Keep the (command) itself": lambda _command: None,
                  r"Delete this check's (\w+) line from the result": self.delete_key,
                  r"a healthy run must now exit 0 within (\d+)s": self.test_script,
@@ -56,9 +54,6 @@ class Operator:
 
     def replace_stop(self, command: str) -> None:
         self.edit(self.script, STOP, command)
-
-    def exit_instead(self, status: str) -> None:
-        self.replace_stop(f"exit {status}")
 
     def test_script(self, seconds: str) -> None:
         run = f"timeout {seconds} {self.script}"

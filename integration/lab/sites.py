@@ -14,7 +14,7 @@ from typing import Any, Callable, Iterator
 
 import pytest
 
-from lab import client, config, discovery, earlier, netns, network, timing
+from lab import client, config, discovery, netns, network, timing
 from lab.cluster import VIP, Cluster, remember
 from lab.profiles import base, bystanders, names, ovn, router
 
@@ -77,12 +77,6 @@ class Site:
 
     def add_second_path(self) -> None:
         self.cluster.add_second_path(via_client=False)
-
-    def run_release_1_3(self, name: str) -> None:
-        if reason := earlier.missing(earlier.V1_3):
-            pytest.skip(reason)
-        self.cluster[name].programs = earlier.programs(earlier.V1_3)
-        self.bystanders.earlier_releases.add(name)
 
     def start(self) -> "Site":
         self.cluster.start()

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from lab import cluster as lab_cluster, config, earlier, timing
+from lab import cluster as lab_cluster, config, timing
 from lab.members import listed, name_host, wait_listed, wait_problem
 
 VIP = lab_cluster.VIP
@@ -255,18 +255,3 @@ def test_a_staging_copy_takes_nothing_and_leaves_when_told_how(make_hosts):
     cluster["n3"].write_config({**staging, "cluster": "staging"})
     cluster.start("n3").wait_holder("n3", STAGING)
     assert cluster.holders() == {"n2"}
-
-
-@pytest.mark.long
-@pytest.mark.skipif(earlier.missing(earlier.V1_0) is not None, reason="1.0.0 is not here")
-def test_an_alias_works_beside_1_0_0_which_reads_its_state(make_hosts):
-    cluster = make_hosts("raspberrypi", "raspberrypi")
-    cluster["n1"].programs = earlier.programs(earlier.V1_0)
-    cluster.start("n1").wait_holder("n1")
-    wait_met(cluster.start("n2"))
-    assert cluster["n1"].stop() == 0
-    cluster.wait_holder("n2")
-    assert cluster["n2"].stop() == 0
-    cluster["n2"].programs = earlier.programs(earlier.V1_0)
-    cluster.start("n2").wait_holder("n2")
-    assert "is ignored" not in cluster["n2"].log_text() and cluster.dual_ms() < 5

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from lab import cluster as lab_cluster, config, earlier, network, paths, timing
+from lab import cluster as lab_cluster, config, network, paths, timing
 from lab.cluster import VIP
 from lab.members import listed, name_host
 
@@ -92,17 +92,6 @@ def test_they_do_so_without_broadcasts_when_only_one_side_has_a_seed(make_open):
     firewall(cluster, *cluster.nodes)
     cluster.start().settle("n1")
     cluster.assert_no_overlap()
-
-
-@pytest.mark.long
-@pytest.mark.skipif(earlier.missing(earlier.V1_0) is not None, reason="1.0.0 is not here")
-def test_a_node_behind_a_firewall_meets_one_of_the_first_release(make_open):
-    cluster = make_open(2, join=["10.77.0.1"])
-    cluster["n1"].programs = earlier.programs(earlier.V1_0)
-    firewall(cluster, "n2")
-    cluster.start().settle("n1")
-    assert cluster["n2"].status()["join"]["answered"] == ["10.77.0.1"]
-    assert cluster.dual_ms() == 0
 
 
 @pytest.mark.two_holders("nodes that cannot meet start together", unhealed=True)

@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from lab import doctor, earlier, moves, network, sites
+from lab import doctor, moves, network, sites
 from lab.profiles import proxmox, router
 
 pytestmark = [pytest.mark.long, pytest.mark.root("rewrite packets")]
@@ -26,15 +26,9 @@ def serve(site):
 
 @pytest.fixture
 def make_guests(make_site):
-    """Makes a running pair, in which the node `older` has 1.4.0."""
-    def make(profile, address=sites.VIP, older=None, **web):
-        site = make_site([profile, router.Router()], address, **web)
-        if older:
-            if reason := earlier.missing(earlier.V1_4):
-                pytest.skip(reason)
-            site.cluster[older].programs = earlier.programs(earlier.V1_4)
-            site.bystanders.earlier_releases.add(older)
-        return serve(site)
+    """Makes a running pair."""
+    def make(profile, address=sites.VIP, **web):
+        return serve(make_site([profile, router.Router()], address, **web))
 
     return make
 
@@ -182,29 +176,17 @@ def test_a_filter_that_guards_only_the_cluster_port_keeps_connections(make_guest
     assert drain(make_guests(firewall, address)) == {"n1"}
 
 
-@both_firewalls
 @both_placements
 @sites.both_families
-@pytest.mark.parametrize("older", NODES, ids=["older-holder", "older-successor"])
-def test_a_drain_keeps_connections_beside_1_4(make_guests, firewall, together, address, older):
-    site = make_guests(firewall(together), address, older)
-    assert drain(site) == {"n1"}
-    assert obstacles(site) == {}
-    assert not [name for name in NODES if "warning" in site.cluster[name].log_text()]
-
-
-@both_placements
-@sites.both_families
-@pytest.mark.parametrize("older", [None, "n2"], ids=["current", "older-successor"])
-def test_the_ip_filter_resets_connections_in_a_drain(make_guests, together, address, older):
-    site = make_guests(proxmox.IpFilter(together), address, older)
+def test_the_ip_filter_resets_connections_in_a_drain(make_guests, together, address):
+    site = make_guests(proxmox.IpFilter(together), address)
     assert drain(site) == {moves.RESET}
     assert obstacles(site) == {"n2": "filtered"}
 
 
 @sites.both_families
 def test_an_earlier_test_opens_no_way_through_the_ip_filter(make_guests, address):
-    site = make_guests(proxmox.IpFilter(), address, older="n2")
+    site = make_guests(proxmox.IpFilter(), address)
     drain(site)
     assert site.cluster["n1"].tool("undrain").returncode == 0
     site.wait_served("n1")

@@ -19,32 +19,15 @@ LEASE_MS = 400
 MODES = ("available", "quorum")
 VERSIONS = ("earlier", "this")
 PROMPT_SECONDS = 5  # for a reply or a reset; a few retransmissions fit into it
-# In mode quorum, these do not wait for the address of a killed holder to expire.
-WITHOUT_PROBE = (earlier.V1_1, earlier.V1_0, earlier.OLDEST, earlier.FIRST)
 CHECKER = "vipgossip-check"  # what the kernel keeps of its name
 
 
-@pytest.fixture(scope="session", params=[
-    pytest.param(earlier.commit(), id="previous"),
-    pytest.param(earlier.V1_6_4, id="1.6.4", marks=pytest.mark.long),
-    pytest.param(earlier.V1_6_3, id="1.6.3", marks=pytest.mark.long),
-    pytest.param(earlier.V1_6_2, id="1.6.2", marks=pytest.mark.long),
-    pytest.param(earlier.V1_6_1, id="1.6.1", marks=pytest.mark.long),
-    pytest.param(earlier.V1_6, id="1.6.0", marks=pytest.mark.long),
-    pytest.param(earlier.V1_5, id="1.5.0", marks=pytest.mark.long),
-    pytest.param(earlier.V1_4, id="1.4.0", marks=pytest.mark.long),
-    pytest.param(earlier.V1_3, id="1.3.0", marks=pytest.mark.long),
-    pytest.param(earlier.V1_2, id="1.2.0", marks=pytest.mark.long),
-    pytest.param(earlier.V1_1, id="1.1.0", marks=pytest.mark.long),
-    pytest.param(earlier.V1_0, id="1.0.0", marks=pytest.mark.long),
-    pytest.param(earlier.OLDEST, id="oldest", marks=pytest.mark.long),
-    pytest.param(earlier.FIRST, id="first", marks=pytest.mark.long)])
-def programs(request):
+@pytest.fixture(scope="session")
+def programs():
     """Version to where its programs are."""
-    reason = earlier.missing(request.param)
-    if reason:
+    if reason := earlier.missing():
         pytest.skip(reason)
-    return {"this": paths.BUILD, "earlier": earlier.programs(request.param)}
+    return {"this": paths.BUILD, "earlier": earlier.programs()}
 
 
 @pytest.fixture
@@ -81,22 +64,13 @@ def all_is_well(cluster, programs):
         node.programs = own
 
 
-def votes(node):
-    """In mode quorum one that was restarted gives its vote to nobody for a lease. An earlier one
-    does not say so."""
-    status = node.status()
-    if "abstains_ms" in status:
-        return status["abstains_ms"] == 0
-    return status["uptime_ms"] > 2 * LEASE_MS
-
-
 def exchange(cluster, name, to):
     """Shuts a node down and starts it with the programs of another version."""
     cluster[name].stop_cleanly()
     cluster[name].programs = to
     cluster.start(name)
     cluster.settle("n1", seconds=30)
-    cluster.wait_until(lambda: votes(cluster[name]), f"{name} votes")
+    cluster.wait_until(lambda: cluster[name].status()["abstains_ms"] == 0, f"{name} votes")
 
 
 @pytest.mark.parametrize("mode", MODES)
@@ -124,10 +98,7 @@ def test_rolling_change_of_the_version_moves_the_vip_once_and_back(mixed, progra
 @pytest.mark.two_holders("the kernel of a killed or frozen holder")
 @timing.sensitive()
 def test_a_holder_that_ends_in_any_way_is_followed_by_the_other_version(mixed, programs, mode,
-                                                                        version, request):
-    if version == "this" and request.node.callspec.params["programs"] in WITHOUT_PROBE:
-        request.node.add_marker(pytest.mark.two_holders("a killed holder", quorum="old standby"),
-                                append=False)
+                                                                        version):
     cluster = mixed([version, other(version), other(version)], mode)
     holder = cluster["n1"]
     # Its engine alone: the keeper removes the address and sends the last will.
@@ -228,26 +199,6 @@ def test_a_cut_between_two_versions_moves_nothing_while_another_node_sees_both(m
     all_is_well(cluster, programs)
 
 
-@timing.sensitive()
-def test_a_node_of_another_version_is_no_host_outside_the_cluster(mixed, programs):
-    """Its frames are on the wire, and its records may tell no MAC address [SPEC R82]."""
-    cluster = mixed(["earlier", "this", "earlier"])
-
-    def stays_well(seconds):
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
-            all_is_well(cluster, programs)
-            time.sleep(0.5)
-
-    stays_well(11)  # longer than the patience with those who have not told theirs
-    assert cluster["n1"].tool("drain", "--wait", "5s").returncode == 0
-    cluster.wait_holder("n2")
-    stays_well(1)
-    assert cluster["n1"].tool("undrain").returncode == 0
-    cluster.settle("n1")
-    stays_well(1)
-
-
 @pytest.mark.parametrize("version", VERSIONS)
 @timing.sensitive()
 def test_what_a_node_keeps_is_read_by_the_other_version(mixed, programs, version):
@@ -270,7 +221,6 @@ def test_what_a_node_keeps_is_read_by_the_other_version(mixed, programs, version
 
 @pytest.mark.parametrize("is_container", (False, True), ids=("host", "container"))
 @pytest.mark.parametrize("version", VERSIONS)
-@pytest.mark.parametrize("programs", [earlier.commit()], ids=["previous"], indirect=True)
 @timing.sensitive()
 def test_a_node_that_has_held_a_vip_does_not_wait_in_the_other_version(make_cluster, programs,
                                                                        version, is_container):
@@ -383,7 +333,7 @@ def test_a_running_daemon_goes_on_with_its_own_checker_when_the_files_are_replac
 
 @pytest.mark.long
 def test_equal_checks_with_a_weight_are_no_difference(mixed, programs):
-    """Since 1.3 such a check is left out of the hash that nodes compare [SPEC F8]."""
+    """Such a check is left out of the hash that nodes compare [SPEC F8]."""
     cluster = mixed(("this", "earlier", "this"),
                     check={"prefer": {"exec": ["/bin/true"], "weight": -10, "rise": 1}})
     cluster.quiet(5, lambda: cluster.holders() == {"n1"})

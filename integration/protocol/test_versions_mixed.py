@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A cluster mixed with 1.2.0 is as safe as 1.2.0, where the two decide by different rules. Each
-test also runs with either release alone: 1.2.0 is the baseline, and later releases promise more.
-A cluster mixed with 1.3.0 or later keeps all of those promises."""
+"""A cluster that is mixed with the previous release keeps every guarantee, in either order."""
 import signal
 import time
 
@@ -11,31 +9,26 @@ from lab import cluster as lab
 from lab import earlier, moves, network, paths
 from lab.cluster import remember, wait_sole
 
-OLD, NEW = "1.2.0", "this"
-COMMITS = {OLD: earlier.V1_2, "1.3.0": earlier.V1_3, "1.4.0": earlier.V1_4,
-           "1.5.0": earlier.V1_5, "1.6.0": earlier.V1_6, "1.6.1": earlier.V1_6_1,
-           "1.6.2": earlier.V1_6_2, "1.6.3": earlier.V1_6_3, "1.6.4": earlier.V1_6_4,
-           "1.6.5": earlier.V1_6_5}
+OLD, NEW = "previous", "this"
 OTHER_VIP = "10.77.0.101"
 LEASE_MS = 800
 
 # `first` is the release of n1, the preferred node, and `rest` that of the others.
-pytestmark = [pytest.mark.long, pytest.mark.parametrize("first, rest", [
-    (OLD, OLD), *((release, NEW) for release in COMMITS), *((NEW, release) for release in COMMITS),
-    (NEW, NEW)])]
+pytestmark = [pytest.mark.long, pytest.mark.parametrize("first, rest", [(OLD, NEW), (NEW, OLD)])]
 
 
 @pytest.fixture
-def mixed(make_cluster, first, rest):
-    """Makes a running cluster with a server on each node. n1 holds the VIPs."""
-    programs = {NEW: paths.BUILD}
-    for release in {first, rest} - {NEW}:
-        if reason := earlier.missing(COMMITS[release]):
-            pytest.skip(reason)
-        programs[release] = earlier.programs(COMMITS[release])
+def programs():
+    if reason := earlier.missing():
+        pytest.skip(reason)
+    return {OLD: earlier.programs(), NEW: paths.BUILD}
 
-    def make(nodes, has_second_path=False, **vips):
-        cluster = make_cluster(nodes, interval="200ms", vip=vips)
+
+@pytest.fixture
+def mixed(make_cluster, programs, first, rest):
+    """Makes a running cluster with a server on each node. n1 holds the VIPs."""
+    def make(nodes, has_second_path=False, settings=None, **vips):
+        cluster = make_cluster(nodes, interval="200ms", vip=vips, **settings or {})
         if has_second_path:
             cluster.add_second_path()
         for name, node in cluster.nodes.items():
@@ -66,29 +59,107 @@ def assert_serves_alone(cluster, name):
     assert connect(cluster).at == name
 
 
+def assert_no_difference(cluster):
+    """Waits until each node reports OK, and none has reported a difference meanwhile."""
+    def is_ready(node):
+        status = node.status()
+        if status is None:
+            return False
+        assert not [code for code in status["problem_codes"] if "differ" in code], status
+        return (status["status"] == "ok" and not status["starting"] and not status["abstains_ms"]
+                and {one["config"] for one in status["nodes"]} == {"same"})
+    cluster.wait_until(lambda: all(map(is_ready, cluster.nodes.values())), "all report OK", 90)
+
+
+@pytest.mark.parametrize("nodes, mode", [(2, "available"), (3, "quorum")], ids=["pair", "trio"])
+def test_no_move_has_two_holders_and_status_reports_no_difference(mixed, programs, first, rest,
+                                                                  nodes, mode):
+    checks = {"up": {"exec": ["/bin/true"], "timeout": "5s"},
+              "prefer": {"interface": "eth0", "weight": -20}}
+    cluster = mixed(nodes, settings={"check": checks}, web={"mode": mode})
+    n1, n2 = cluster["n1"], cluster["n2"]
+
+    def moves_to_n2_and_back(away, back):
+        before = cluster.changes()
+        away()
+        assert_serves_alone(cluster, "n2")
+        back()
+        assert_serves_alone(cluster, "n1")
+        assert_no_difference(cluster)
+        assert cluster.changes() == before + 2
+
+    def run(node, *command):
+        done = node.tool(*command)
+        assert done.returncode == 0, done.stdout + done.stderr
+
+    def lose_power():
+        n1.kill(signal.SIGSTOP)
+        n1.host.ns.ip("addr flush dev eth0 dynamic")
+        n1.kill()
+
+    def crash():
+        network.kill([n1.engine_pid()], signal.SIGKILL)
+        n1.assert_exit(1)
+
+    def restart(node, release):
+        node.programs = programs[release]
+        node.start()
+
+    assert_no_difference(cluster)
+    for failure in (lose_power, crash):
+        moves_to_n2_and_back(failure, n1.start)
+    moves_to_n2_and_back(lambda: run(n1, "drain", "--wait", "10s"), n1.undrain)
+    moves_to_n2_and_back(lambda: run(n2, "take", "--wait", "10s"),
+                         lambda: run(n2, "take", "--release"))
+    for standby in list(cluster.nodes.values())[1:]:
+        standby.stop_cleanly()
+        restart(standby, first)
+        assert_no_difference(cluster)
+    moves_to_n2_and_back(n1.stop_cleanly, lambda: restart(n1, rest))
+    cluster.assert_no_overlap()
+
+
+def test_a_full_record_is_no_difference_and_each_vip_moves_once(mixed):
+    """With so many VIPs and absent nodes, a record omits its optional elements [SPEC D9]."""
+    absent = {f"absent-{i}": {"address": [f"10.77.0.{200 + i}"], "priority": 1} for i in range(16)}
+    addresses = {f"vip-{i}": f"10.77.0.{101 + i}" for i in range(31)}
+    cluster = mixed(2, settings={"node": absent}, web={},
+                    **{name: {"address": [address]} for name, address in addresses.items()})
+    for order, holder in ((cluster["n1"].drain, "n2"), (cluster["n1"].undrain, "n1")):
+        order()
+        for address in (lab.VIP, *addresses.values()):
+            cluster.wait_holder(holder, address)
+        assert_serves_alone(cluster, holder)
+        for name, peer in (("n1", "n2"), ("n2", "n1")):
+            assert cluster[name].sees(peer)["config"] == "same"
+            assert not [one for one in cluster[name].status()["problem_codes"] if "differ" in one]
+    for address in (lab.VIP, *addresses.values()):
+        cluster.assert_no_overlap(address)
+        assert cluster.changes(address) == 3
+
+
 @pytest.mark.root("keep connections")
-@pytest.mark.parametrize("keys, old_holder_preserves", [
-    pytest.param({"group": "all"}, True, id="group"),
-    pytest.param({"preempt_delay": "never"}, True, id="delay"),
-    pytest.param({"group": "all", "preempt_delay": "never"}, False, id="group_delay"),
-    pytest.param({"group": "all", "fail_open": False}, False, id="group_no_fail_open"),
-    pytest.param({"preempt_delay": "never", "fail_open": False}, False, id="delay_no_fail_open")])
-def test_a_drain_moves_every_vip_and_no_connection_hangs(mixed, first, keys, old_holder_preserves):
+@pytest.mark.parametrize("keys", [
+    pytest.param({"group": "all"}, id="group"),
+    pytest.param({"preempt_delay": "never"}, id="delay"),
+    pytest.param({"group": "all", "preempt_delay": "never"}, id="group_delay"),
+    pytest.param({"group": "all", "fail_open": False}, id="group_no_fail_open"),
+    pytest.param({"preempt_delay": "never", "fail_open": False}, id="delay_no_fail_open")])
+def test_a_drain_moves_every_vip_and_keeps_its_connections(mixed, keys):
     cluster = mixed(3, web=keys, other={"address": [OTHER_VIP], **keys})
     talks = {address: connect(cluster, address) for address in (lab.VIP, OTHER_VIP)}
     assert cluster["n1"].tool("drain").returncode == 0
     assert_serves_alone(cluster, "n2")
-    must_preserve = first != OLD or old_holder_preserves
     for address, talk in talks.items():
         assert connect(cluster, address).at == "n2"
-        assert talk.ask() in (["n1"] if must_preserve else ["n1", "ConnectionResetError"])
+        assert talk.ask() == "n1"
         assert cluster.dual_ms(address) < 5
         assert cluster.max_gap_ms(address) < 500
 
 
 @pytest.mark.parametrize("late, serving", [("n1", "n2"), ("n2", "n1")])
 @pytest.mark.two_holders("a partition")
-def test_a_split_brain_after_a_slow_port_ends_with_one_holder(mixed, first, rest, late, serving):
+def test_a_split_brain_after_a_slow_port_ends_with_one_holder(mixed, late, serving):
     cluster = mixed(2, web={"preempt": False})
     assert cluster[late].stop() == 0
     cluster.wait_holder(serving)
@@ -97,18 +168,16 @@ def test_a_split_brain_after_a_slow_port_ends_with_one_holder(mixed, first, rest
     cluster.wait_until(lambda: len(cluster.holders()) == 2, f"{late} has claimed in isolation")
     since = time.monotonic_ns()
     cluster.net.heal()
-    winner = cluster.wait_stable()["web"]
-    assert_serves_alone(cluster, winner)
-    assert winner in ([serving] if OLD not in (first, rest) else [serving, "n1"])
+    assert cluster.wait_stable()["web"] == serving
+    assert_serves_alone(cluster, serving)
     assert cluster.max_gap_ms(since_ns=since) < 5, "both have yielded"
     assert cluster.dual_ms(since_ns=since) < 3000
 
 
 @pytest.mark.parametrize("blocked", ("n1", "n2"))
-def test_a_blocked_port_beside_a_second_path_leaves_one_holder(mixed, first, rest, blocked):
-    """1.2.0 answers no test of the link, and its silence is no evidence."""
+def test_a_blocked_port_beside_a_second_path_leaves_one_holder(mixed, blocked):
     cluster = mixed(2, has_second_path=True)
-    fails_over = OLD not in (first, rest) and blocked == "n1"
+    fails_over = blocked == "n1"
     cluster.net.isolate(blocked)
     if fails_over:
         assert_serves_alone(cluster, "n2")
@@ -120,18 +189,17 @@ def test_a_blocked_port_beside_a_second_path_leaves_one_holder(mixed, first, res
     assert cluster.dual_ms() < 5
 
 
-def test_the_successor_of_a_killed_quorum_holder_waits_for_its_kernel(mixed, rest):
+def test_the_successor_of_a_killed_quorum_holder_waits_for_its_kernel(mixed):
     cluster = mixed(3, web={"mode": "quorum", "kernel_lease": "6s"})
     cluster["n1"].kill()
-    if rest != OLD:  # 1.2.0 forgets that kernel when a standby restarts
-        cluster.wait_alive("n3", "n1", "dead")
-        assert cluster["n2"].stop() == 0
-        cluster.start("n2")
+    cluster.wait_alive("n3", "n1", "dead")
+    assert cluster["n2"].stop() == 0
+    cluster.start("n2")
     assert_serves_alone(cluster, "n2")
     assert cluster.dual_ms() == 0
 
 
-def test_drained_standbys_replace_a_quorum_holder_that_hangs_and_then_dies(mixed, rest):
+def test_drained_standbys_replace_a_quorum_holder_that_hangs_and_then_dies(mixed):
     cluster = mixed(3, web={"mode": "quorum", "kernel_lease": "20s"})
     for name in ("n3", "n2"):
         assert cluster[name].tool("drain").returncode == 0
@@ -139,15 +207,12 @@ def test_drained_standbys_replace_a_quorum_holder_that_hangs_and_then_dies(mixed
     cluster.quiet(2, lambda: cluster.holders() == {"n1"})
     cluster["n1"].host.ns.ip("addr flush dev eth0")
     cluster["n1"].kill()
-    if rest != OLD:
-        cluster.wait_holder("n2", seconds=5)
-    else:  # 1.2.0 stops probing for 30 s, and the standby whose wait ends first keeps the VIP
-        cluster.wait_until(lambda: cluster.holders() in ({"n2"}, {"n3"}), "a new holder", 40)
+    cluster.wait_holder("n2", seconds=5)
     assert cluster.dual_ms() == 0
 
 
 @pytest.mark.two_holders("the kernel of a frozen holder")
-def test_a_hung_sole_holder_keeps_its_clients_beside_a_drained_standby(mixed, rest):
+def test_a_hung_sole_holder_keeps_its_clients_beside_a_drained_standby(mixed):
     cluster = mixed(2)
     assert cluster["n2"].tool("drain").returncode == 0
     wait_sole(cluster)
@@ -155,7 +220,6 @@ def test_a_hung_sole_holder_keeps_its_clients_beside_a_drained_standby(mixed, re
     cluster["n1"].kill(signal.SIGSTOP)
     cluster.quiet(4, lambda: cluster.holders() == {"n1"} and talk.ask() == "n1")
     assert cluster["n2"].tool("undrain").returncode == 0
-    if rest != OLD:
-        cluster.wait_until(lambda: connect(cluster).at == "n2", "n2 serves", 5)
+    cluster.wait_until(lambda: connect(cluster).at == "n2", "n2 serves", 5)
     cluster["n1"].kill(signal.SIGCONT)
     assert_serves_alone(cluster, "n1")

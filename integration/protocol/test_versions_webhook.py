@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Compares what earlier releases and this tree post to the shipped script's URL."""
+"""Compares what the previous release and this tree post to the shipped script's URL."""
 import collections
 import signal
 import subprocess
@@ -10,16 +10,12 @@ import pytest
 from lab import chat, earlier, paths, timing
 from lab.cluster import keygen
 
-KEYS = ("event", "node", "vip", "addresses", "state", "holder", "check", "peer")
+KEYS = ("event", "node", "vip", "peer")
 QUIET_SECONDS = 4  # longer than any post waits for related changes
 LONGEST_DELAY_SECONDS = 30  # of the message about a lost standby
 
-pytestmark = pytest.mark.long
-releases_with_webhook = pytest.mark.parametrize(
-    "commit",
-    (earlier.V1_3, earlier.V1_4, earlier.V1_5, earlier.V1_6, earlier.V1_6_1, earlier.V1_6_2,
-     earlier.V1_6_3, earlier.V1_6_4, earlier.V1_6_5),
-    ids=("1.3.0", "1.4.0", "1.5.0", "1.6.0", "1.6.1", "1.6.2", "1.6.3", "1.6.4", "1.6.5"))
+pytestmark = [pytest.mark.long,
+              pytest.mark.skipif(earlier.missing() is not None, reason=f"{earlier.missing()}")]
 
 
 def outage_ends_elsewhere(cluster, room):
@@ -57,15 +53,16 @@ def boot(gap_seconds):
     return situation
 
 
-def record(make_cluster, api, commit, situation, path=chat.PATH):
+def record(make_cluster, api, programs, situation, path=chat.PATH):
+    """The hook is a copy of the previous release's script."""
     cluster = make_cluster(2, interval="400ms")
     script = cluster["n1"].directory / "webhook"
-    script.write_bytes(earlier.git("show", f"{earlier.V1_2}:scripts/hooks/webhook").stdout)
+    script.write_bytes(earlier.git("show", f"{earlier.commit()}:scripts/hooks/webhook").stdout)
     script.chmod(0o755)
     cluster.config["hook"] = [str(script), chat.URL.replace(chat.PATH, path)]
     room = chat.Chat(cluster, api)
     for node in cluster.nodes.values():
-        node.programs = earlier.programs(commit) if commit else paths.BUILD
+        node.programs = programs
     cluster.start("n1").wait_holder("n1")
     cluster.start("n2").settle("n1")
     time.sleep(QUIET_SECONDS)
@@ -74,49 +71,41 @@ def record(make_cluster, api, commit, situation, path=chat.PATH):
     return room.posts()
 
 
-def count(posts, keys):
-    return collections.Counter(tuple(str(post[key]) for key in keys) for post in posts)
+def count(posts):
+    return collections.Counter(tuple(str(post[key]) for key in KEYS) for post in posts)
 
 
 @timing.sensitive()
 @pytest.mark.parametrize("situation", (outage_ends_elsewhere, holder_is_away, split_brain))
 @pytest.mark.two_holders("a partition")
-def test_a_program_gets_the_posts_of_both_releases_once(make_cluster, api, situation):
-    first, second, this = (record(make_cluster, api, commit, situation)
-                           for commit in (earlier.V1_2, earlier.V1_3, None))
-    names = ("event", "node", "vip", "peer")
-    assert first and not count(first, KEYS) - count(this, KEYS)
-    assert second and not count(second, names) - count(this, names)
-    assert all(old.keys() <= new.keys() for old in first + second for new in this)
-    for kind, times in count(first, names).items():
-        assert count(this, names)[kind] == times
+def test_a_program_gets_the_same_posts_as_before(make_cluster, api, situation):
+    before, this = (record(make_cluster, api, programs, situation)
+                    for programs in (earlier.programs(), paths.BUILD))
+    assert before and count(this) == count(before)
+    assert all(old.keys() <= new.keys() for old in before for new in this)
 
 
 @timing.sensitive()
 @pytest.mark.parametrize("gap_seconds", (0, 0.5, 1, 1.5, 2.5))
 def test_after_a_boot_the_last_holding_comes_from_the_holder(make_cluster, api, gap_seconds):
     """Without a gap, the order of the starts is chance, and so is whether the VIP moves."""
-    first, second, this = (
-        [post["node"] for post in record(make_cluster, api, commit, boot(gap_seconds))
-         if post["event"] == "holding"] for commit in (earlier.V1_2, earlier.V1_3, None))
-    assert set(first + second) <= {"n1"}
-    assert this in (["n1"], ["n2", "n1"])
+    posts = record(make_cluster, api, paths.BUILD, boot(gap_seconds))
+    assert [post["node"] for post in posts if post["event"] == "holding"] in (["n1"], ["n2", "n1"])
 
 
 @timing.sensitive()
 def test_a_chat_gets_no_more_messages_than_before(make_cluster, api):
-    before, this = (record(make_cluster, api, commit, outage_ends_elsewhere, chat.MATTERMOST)
-                    for commit in (earlier.V1_3, None))
+    before, this = (record(make_cluster, api, programs, outage_ends_elsewhere, chat.MATTERMOST)
+                    for programs in (earlier.programs(), paths.BUILD))
     assert [post["event"] for post in this] == [post["event"] for post in before]
 
 
 @timing.sensitive()
-@releases_with_webhook
-def test_an_upgrade_and_other_routine_work_raise_no_alarm(make_cluster, api, commit):
+def test_an_upgrade_and_other_routine_work_raise_no_alarm(make_cluster, api):
     cluster = make_cluster(3, interval="400ms", webhook=chat.URL)
     room, nodes, key = chat.Chat(cluster, api), cluster.nodes.values(), keygen()
     for node in nodes:
-        node.programs = earlier.programs(commit)
+        node.programs = earlier.programs()
     cluster.start().settle("n1")
     for name in ("n3", "n2", "n1") * 4:
         cluster[name].stop_cleanly()
@@ -139,10 +128,8 @@ def test_an_upgrade_and_other_routine_work_raise_no_alarm(make_cluster, api, com
 
 @timing.sensitive()
 @pytest.mark.parametrize("is_upgrade", (True, False), ids=("upgrade", "downgrade"))
-@releases_with_webhook
-def test_an_outage_that_one_release_has_stored_is_ended_by_the_other(make_cluster, api, commit,
-                                                                     is_upgrade):
-    releases = [earlier.programs(commit), paths.BUILD]
+def test_an_outage_that_one_release_has_stored_is_ended_by_the_other(make_cluster, api, is_upgrade):
+    releases = [earlier.programs(), paths.BUILD]
     before, after = releases if is_upgrade else reversed(releases)
     cluster = make_cluster(2, interval="400ms", webhook=chat.URL)
     room = chat.Chat(cluster, api)

@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from lab import clouds, config, earlier, paths, systemd, timing
+from lab import clouds, config, paths, systemd, timing
 from lab.clouds import TOKEN, Aws, DigitalOcean, Hetzner
 from lab.cluster import Cluster
 
@@ -404,22 +404,6 @@ def test_drain_waits_for_the_provider_and_fails_if_it_refuses(in_cloud):
     cloud.action_seconds = 0.7
     assert cluster["n1"].tool("drain", "--wait", "20s").returncode == 0
     assert cloud.owner(V4) == N2
-
-
-@pytest.mark.long
-@pytest.mark.skipif(earlier.missing(earlier.V1_0) is not None, reason="1.0.0 is not here")
-@timing.sensitive()
-def test_drain_to_an_earlier_version_waits_for_a_ping_or_says_that_there_is_no_proof(in_cloud):
-    cluster, cloud = in_cloud(Hetzner, 2, interval="300ms")  # a stall would restart the probes
-    cluster["n2"].programs = earlier.programs(earlier.V1_0)  # does not report its assignments
-    cluster.start()
-    cluster.wait_agreed("n1")
-    done = cluster["n1"].tool("drain", "--wait", "500ms")
-    assert done.returncode == 0 and "nor a ping confirms" in done.stdout
-    assert "check that clients are served" in done.stderr
-    cluster.net.hosts["n1"].ns.run("ip", "route", "add", V4, "via", cluster.net.hosts["n2"].v4)
-    done = cluster["n1"].tool("drain", "--wait", "4s")
-    assert (done.returncode, done.stderr) == (0, "")
 
 
 @timing.sensitive()

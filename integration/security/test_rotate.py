@@ -42,13 +42,12 @@ def refuse(node, phase, *options, **more):
     pytest.param("quorum", ("earlier", "this", "this"), marks=pytest.mark.long)])
 @timing.sensitive()
 def test_a_client_loses_nothing_while_each_phase_runs_twice(make_cluster, mode, versions):
-    """The earlier daemon is one that cannot probe its peers' keys."""
-    if "earlier" in versions and (reason := earlier.missing(earlier.OLDEST)):
+    if "earlier" in versions and (reason := earlier.missing()):
         pytest.skip(reason)
     cluster = make_cluster(3, services=True, interval="200ms", vip={"web": {"mode": mode}})
     nodes = cluster.nodes.values()
     for node, version in zip(nodes, versions):
-        node.programs = earlier.programs(earlier.OLDEST) if version == "earlier" else paths.BUILD
+        node.programs = earlier.programs() if version == "earlier" else paths.BUILD
         node.write_key(f"# of the lab\n{cluster.key}")
     cluster.start().settle("n1")
 
@@ -56,11 +55,7 @@ def test_a_client_loses_nothing_while_each_phase_runs_twice(make_cluster, mode, 
         new, client = lab.keygen(), cluster.client()
         for phase, following in zip(PHASES, ("rotate switch", "rotate remove", "is complete")):
             for node in nodes:
-                options = []
-                if node.programs != paths.BUILD and phase != "add":
-                    assert "no such request" in refuse(node, phase)
-                    options = ["--force"]
-                assert following in succeed(node, phase, *options, key=new)
+                assert following in succeed(node, phase, key=new)
                 text = node.key.read_text()
                 succeed(node, phase, key=new)
                 assert node.key.read_text() == text

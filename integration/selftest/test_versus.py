@@ -50,12 +50,12 @@ def test_a_run_that_breaks_or_ends_on_the_wrong_node_fails_for_either_product(ba
 
 
 def test_serving_worse_than_an_earlier_release_fails_although_keepalived_is_no_better():
-    baselines = {"keepalived": result(Score(3, 1, "n2")), "1.2.0": result(Score(0.2, 1, "n2"))}
+    baselines = {"keepalived": result(Score(3, 1, "n2")), "previous": result(Score(0.2, 1, "n2"))}
     outcome = report.Outcome(POWER_CUT, baselines, result(Score(2, 1, "n2")), 0)
-    assert outcome.problems == ["pooled TCP: 2.0+1 with vipgossip, 0.2+1 with 1.2.0"]
+    assert outcome.problems == ["pooled TCP: 2.0+1 with vipgossip, 0.2+1 with previous"]
     first, second = report.rows(outcome)
     assert "FAILED" in first and "<" not in first
-    assert second.split()[0] == "1.2.0" and "<" in second
+    assert second.split()[0] == "previous" and "<" in second
 
 
 def test_harm_to_the_network_fails_although_the_clients_are_served():

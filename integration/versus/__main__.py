@@ -73,14 +73,13 @@ def prepare(names: list[str]) -> dict[str, str]:
     skipped: dict[str, str] = {}
     for name in names:
         situation = table.BY_NAME[name]
-        releases = {situation.release, earlier.commit()} if situation.release else set()
-        reasons = [*map(earlier.missing, releases),
+        reasons = [earlier.missing() if situation.needs_previous else None,
                    *(one.missing() for one in profiles.parse(situation.network or "plain"))]
         if reason := next(filter(None, reasons), None):
             skipped[name] = reason
             continue
-        for release in releases:
-            earlier.programs(release)  # builds them the first time
+        if situation.needs_previous:
+            earlier.programs()  # builds them the first time
     return skipped
 
 

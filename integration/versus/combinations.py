@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: MIT
-"""Situations in which the rules of 1.3 meet older features. Each runs beside keepalived and the
-previous release, unless a comment says why one of them is no baseline."""
+"""Situations in which several features meet. Each runs beside keepalived and the previous
+release, unless a comment says why one of them is no baseline."""
 import functools
 
-from lab import earlier
 from versus import model
 from versus.model import BACKEND, KEEPALIVED, PREVIOUS, Step
 from versus.situations import (
@@ -15,7 +14,7 @@ from versus.steps import (
     reload, signal_container, start, start_container, stop, take, undrain, wait)
 
 Situation = functools.partial(model.Situation, baselines=(KEEPALIVED, PREVIOUS),
-                              release=earlier.commit())
+                              needs_previous=True)
 
 # What keepalived tolerates with its default timers.
 TOLERANT = {"pause_tolerance": "2600ms"}
@@ -53,9 +52,9 @@ PAUSES = [
     Tolerated("service-fails-in-pause", "The holder's service does not survive a pause.",
               [after_check("n1"), *snapshot("n1", break_service("n1")), RECOVERY], "n2",
               check_weight=0),
-    Tolerated("pause-beside-1.2.0", "The standby runs 1.2.0. The holder is paused, then drained.",
-              [*snapshot("n1"), wait(3), *SWITCHOVER], "n2", setup=[downgrade("n2")],
-              release=earlier.V1_2),
+    Tolerated("pause-beside-previous",
+              "The standby runs the previous release. The holder is paused, then drained.",
+              [*snapshot("n1"), wait(3), *SWITCHOVER], "n2", setup=[downgrade("n2")]),
     # A node that starts cannot know of the paused holder. Only the recovery is judged.
     Tolerated("standby-restarts-in-pause", "The standby restarts while the holder is paused.",
               [*snapshot("n1", stop("n2"), start("n2")), wait(6), forget_arp(), wait(3)], "n1",
@@ -149,9 +148,10 @@ POOLS = [
     Pool("pool-stops-beside-drained-node", "n2 is drained. The holder's container is stopped.",
          [drain("n2"), wait(1), signal_container("n1"), wait(2), end_container("n1"), wait(2),
           undrain("n2"), RECOVERY], "n2"),
-    Pool("pool-update-beside-1.2.0", "The standby runs 1.2.0. The holder's container is replaced.",
+    Pool("pool-update-beside-previous",
+         "The standby runs the previous release. The holder's container is replaced.",
          [signal_container("n1"), wait(1), end_container("n1"), wait(1), start_container("n1"),
-          RECOVERY], "n1", setup=[downgrade("n2")], release=earlier.V1_2),
+          RECOVERY], "n1", setup=[downgrade("n2")]),
 ]
 
 ALL = PAUSES + BLOCKED_PORTS + CHECKS_AND_MOVES + POOLS

@@ -4,13 +4,10 @@ timers, and with the same priorities and the same health check."""
 import pathlib
 from typing import Any
 
-from lab import config, daemon, earlier, network
-from lab.paths import BUILD
+from lab import config, daemon, network
 from versus import model, units
 
 SLOW_WEIGHT = -10
-# Releases before 1.3.0 refuse these keys, and run without them.
-WITHOUT_NEW_KEYS = {"pause_tolerance": None, "webhook": None}
 # vipgossip's default timing for a check, which keepalived is given too.
 KEEPALIVED_CHECK = """vrrp_script {name} {{
     script "/usr/bin/curl -sf --noproxy 127.0.0.1 -o /dev/null {url}"
@@ -106,8 +103,6 @@ def configure_vipgossip(node: daemon.Vipgossip, situation: model.Situation, key:
     if situation.pool:
         socket = docker_socket(node.directory.parent, node.host.name)
         data = config.merge(data, as_pool(data["vip"]["web"], socket))
-    if node.programs not in (BUILD, earlier.directory()):
-        data = config.merge(data, WITHOUT_NEW_KEYS)
     node.write_key(key)
     node.write_config(data)
 

@@ -62,7 +62,7 @@ class Situation:
     follows: bool = False  # a systemd unit follows the VIP
     pool: bool = False  # the VIP is a pool address; the service is a container on every node
     baselines: Sequence[str] = (KEEPALIVED,)  # vipgossip must serve no worse than any of them
-    release: str | None = None  # the commit of an earlier vipgossip that a step installs
+    needs_previous: bool = False  # the previous release is a baseline, or a step installs it
     # Settings of vipgossip, only where the situation is about them.
     settings: dict[str, Any] = dataclasses.field(default_factory=dict)
 

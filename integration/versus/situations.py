@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
 """Situations beside keepalived. In each, n1 holds the VIP and serves all clients at first."""
-from lab import earlier
 from versus.model import BACKEND, HEALTH_URL, PORT, VIP, Clients, Situation, Step
 from versus.steps import (
     add_backend, add_clients, after_check, after_heartbeat, answers_arp_first, bind_service, boot,
@@ -72,7 +71,7 @@ PLANNED_MOVES = [
               [stop("n2"), start("n2"), wait(4), stop("n1"), start("n1"), RECOVERY], "n1"),
     Situation("downgrade", "The holder gets the previous release. Then the other node dies.",
               [stop("n1"), downgrade("n1"), start("n1"), wait(6), power_off("n2"), forget_arp(),
-               wait(5)], "n1", release=earlier.commit()),
+               wait(5)], "n1", needs_previous=True),
     Situation("back-to-keepalived", "Both daemons are stopped and keepalived is started.",
               [stop("n1"), wait(1), stop("n2"), install_keepalived("n1"), start("n1"), wait(10),
                forget_arp(), wait(3)], "n1"),
@@ -169,14 +168,15 @@ ONE_SERVER = [
               settings=KEEPS),
     Situation("keeps-stopped-host-goes-away", "With keep_connections, a stopped host goes off.",
               [stop("n1"), wait(1), power_off("n1"), RECOVERY], "n2", settings=KEEPS),
-    *(Situation(f"mixed-{role}-1.0.0", f"A drain, its end and a stop. The {role} runs 1.0.0.",
+    *(Situation(f"previous-{role}",
+                f"A drain, its end and a stop. The {role} runs the previous release.",
                 [drain("n1"), wait(3), undrain("n1"), wait(6), stop("n1"), wait(4)], "n2",
-                setup=[downgrade(name)], release=earlier.V1_0)
+                setup=[downgrade(name)], needs_previous=True)
       for role, name in (("holder", "n1"), ("standby", "n2"))),
-    Situation("upgrade-from-1.0.0", "Both daemons are upgraded, the holder first.",
+    Situation("upgrade-from-previous", "Both daemons are upgraded, the holder first.",
               [stop("n1"), upgrade("n1"), start("n1"), wait(6), stop("n2"), upgrade("n2"),
                start("n2"), wait(4)], "n1",
-              setup=[downgrade("n1"), downgrade("n2")], release=earlier.V1_0),
+              setup=[downgrade("n1"), downgrade("n2")], needs_previous=True),
 ]
 
 HEALTH_CHECKS = [

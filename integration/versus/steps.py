@@ -109,9 +109,7 @@ def freeze(bed: Testbed, name: str, seconds: float) -> None:
 @step
 def downgrade(bed: Testbed, name: str) -> None:
     if isinstance(node := bed.daemons[name], daemon.Vipgossip):
-        node.programs = earlier.programs(bed.situation.release)
-        bed.observers.bystanders.earlier_releases.add(name)
-        configs.configure(node, bed.situation, bed.key, {})
+        node.programs = earlier.programs()
 
 
 @step

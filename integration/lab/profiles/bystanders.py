@@ -15,10 +15,6 @@ class Bystanders(base.Profile):
 
     recorder: discovery.Recorder
 
-    def __init__(self) -> None:
-        super().__init__()
-        self.earlier_releases: set[str] = set()  # the nodes whose probes are not judged
-
     def start(self) -> None:
         self.recorder = discovery.Recorder(self.net)
         self.cleanup.callback(self.recorder.close)
@@ -37,8 +33,6 @@ class Bystanders(base.Profile):
     def duplicate_tests(self, host: network.Host) -> Iterator[str]:
         """A host that is testing its address takes such a probe for a conflict [RFC 4862 5.4.3,
         RFC 5227 2.1.1]."""
-        if host.name in self.earlier_releases:
-            return
         owners = self.owners()
         for packet in self.recorder.sent_by(host.name):
             owner = owners.get(packet.target, host.name)

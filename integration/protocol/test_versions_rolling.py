@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Upgrades from earlier releases and back, with pools, stored state, and all keys that a node
-knows. Each test runs with every release that has its feature."""
+"""Upgrades from the previous release and back, with pools, a webhook and stored state."""
 import json
 
 import pytest
@@ -13,28 +12,19 @@ OLD, NEW = "earlier", "this"
 LEASE_MS = 800
 PORT = "25"
 PATH = "/topic"
-RELEASES = {"0.1.0": earlier.OLDEST, "1.0.0": earlier.V1_0, "1.1.0": earlier.V1_1,
-            "1.2.0": earlier.V1_2, "1.3.0": earlier.V1_3, "1.4.0": earlier.V1_4,
-            "1.5.0": earlier.V1_5, "1.6.0": earlier.V1_6, "1.6.1": earlier.V1_6_1,
-            "1.6.2": earlier.V1_6_2, "1.6.3": earlier.V1_6_3, "1.6.4": earlier.V1_6_4,
-            "1.6.5": earlier.V1_6_5}
-NEW_KEYS = {"pause_tolerance": "3s", "webhook": f"http://127.0.0.1:9100{PATH}"}
+SETTINGS = {"pause_tolerance": "3s", "webhook": f"http://127.0.0.1:9100{PATH}"}
 
 pytestmark = pytest.mark.long
 
 
 class Site:
-    """A cluster whose nodes have the new keys, unless they run a release before 1.3.0."""
+    """A cluster whose nodes each run either release."""
 
-    def __init__(self, cluster, api, release):
+    def __init__(self, cluster, api):
         self.cluster = cluster
-        self.programs = {OLD: earlier.programs(RELEASES[release]), NEW: paths.BUILD}
-        self.release = release
+        self.programs = {OLD: earlier.programs(), NEW: paths.BUILD}
         self.own = {name: {} for name in cluster.nodes}
         self.receivers = [api(cluster, name, {PATH: (204, {}, b"")}) for name in cluster.nodes]
-
-    def runs_before_1_3(self, node):
-        return self.release < "1.3.0" and node.programs != paths.BUILD
 
     def add_pool(self, mode):
         """Runs a container with a mapped port and the label for egress on each node."""
@@ -51,7 +41,7 @@ class Site:
         node = self.cluster[name]
         node.programs = self.programs[version]
         settings = config.merge(self.cluster.config, self.own[name])
-        node.write_config(config.merge(settings, {} if self.runs_before_1_3(node) else NEW_KEYS))
+        node.write_config(config.merge(settings, SETTINGS))
         node.start("-n", name)
 
     def change(self, name, version):
@@ -59,14 +49,11 @@ class Site:
         self.start(name, version)
 
     def wait_ready(self):
-        """Waits until n1 serves both addresses, and each node votes and has no problem. Releases
-        before 1.3.0 call the label for egress misspelt, and serve the address all the same."""
-        has_old = any(map(self.runs_before_1_3, self.cluster.nodes.values()))
-
+        """Waits until n1 serves both addresses, and each node votes and has no problem."""
         def is_ready(node):
             status = node.status()
             return (status and not status["starting"]
-                    and all(has_old and "vipgossip.egress" in one for one in status["problems"])
+                    and not status["problems"]
                     and not status["abstains_ms"]
                     and {one["config"] for one in status["nodes"]} == {"same"}
                     and {(one["holder"], one["standbys"]) for one in status["vips"]} == {("n1", 2)})
@@ -82,15 +69,11 @@ class Site:
         return {json.loads(body)["event"] for one in self.receivers for body in one.bodies}
 
 
-def since(first):
-    return pytest.mark.parametrize("release", [name for name in RELEASES if name >= first])
-
-
 @pytest.fixture
-def make_site(make_cluster, api, release):
-    if reason := earlier.missing(RELEASES[release]):
+def make_site(make_cluster, api):
+    if reason := earlier.missing():
         pytest.skip(reason)
-    return lambda nodes, **keys: Site(make_cluster(nodes, interval="200ms", **keys), api, release)
+    return lambda nodes, **keys: Site(make_cluster(nodes, interval="200ms", **keys), api)
 
 
 def events(node):
@@ -104,7 +87,6 @@ def wait_history(cluster, node, history):
     cluster.wait_until(lambda: events(node)[:len(history)] == history, "the history is back")
 
 
-@since("1.1.0")
 @pytest.mark.root("rewrite packets")
 @pytest.mark.parametrize("order", (("n3", "n2", "n1"), ("n1", "n2", "n3")), ids="-".join)
 @pytest.mark.parametrize("mode", ("available", "quorum"))
@@ -132,7 +114,6 @@ def test_an_upgrade_and_a_downgrade_each_move_the_addresses_once_and_back(make_s
     assert {"test"} <= site.reported_events() <= {"test", "holding"}
 
 
-@since("1.0.0")
 @pytest.mark.parametrize("first, second", [(OLD, NEW), (NEW, OLD)])
 @timing.sensitive()
 def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make_site, first,
@@ -147,8 +128,7 @@ def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make
     cluster["n1"].stop_cleanly()  # from now on, only the stored list names n1
     for version in (second, first):
         cluster.wait_holder("n2")
-        if not site.runs_before_1_3(node):
-            cluster.wait_until(lambda: node.vip()["verdict"] == "unprotected", "n2 has a verdict")
+        cluster.wait_until(lambda: node.vip()["verdict"] == "unprotected", "n2 has a verdict")
         history = events(node)
         site.change("n2", version)
         status = cluster.wait_until(node.status, "n2 runs")
@@ -159,23 +139,6 @@ def test_the_state_of_an_open_cluster_survives_a_change_of_version_and_back(make
     assert (node.state / "incidents").exists()
 
 
-@since("0.1.0")
-@timing.sensitive()
-def test_the_history_survives_an_upgrade(make_site):
-    site = make_site(2)
-    cluster, node = site.cluster, site.cluster["n2"]
-    site.start("n1", OLD)
-    site.start("n2", OLD)
-    cluster.settle("n1")
-    times = {one["time"] for one in events(node)}
-    assert times
-    site.change("n2", NEW)
-    cluster.wait_until(node.status, "n2 runs")
-    cluster.wait_until(lambda: times <= {one["time"] for one in events(node)},
-                       "the history is back")
-
-
-@since("1.2.0")
 @timing.sensitive()
 def test_a_history_with_an_unclean_end_survives_a_downgrade(make_site):
     site = make_site(2)

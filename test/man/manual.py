@@ -122,7 +122,7 @@ class Statements(unittest.TestCase):
         pages = [page for page in (README, *DOCS, *ROOT.glob("src/man/*.[58]"))
                  if page.name not in ("UPGRADE.md", "COMPATIBILITY.md")]
         # Output and measurements may name the version that produced them.
-        release = re.compile(r"(?<![\w.])(?<!vipgossipd )[01]\.\d+\.0\b(?!\.\d)")
+        release = re.compile(r"(?<![\w.])(?<!vipgossipd )(?<!nft )[01]\.\d+\.\d\b(?!\.\d)")
         self.assertEqual([page.name for page in pages if release.search(read(page))], [])
 
     def test_the_figures_of_the_readme_are_measured_ones(self):

@@ -44,7 +44,7 @@ class Site:
                                    f"address add {address}/24 dev eth0")
 
     def block(self, start: str) -> str:
-        return pages.block(self.page, start)
+        return pages.block(self.page, start).replace("192.168.4.100", VIP)
 
     def spawn(self, name: str, *words: object) -> Program:
         self.programs += 1

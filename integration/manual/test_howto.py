@@ -14,7 +14,7 @@ import time
 import psycopg2
 import pytest
 
-from lab import answering, netns
+from lab import answering, netns, network
 from lab.howto import ADDRESSES, CLIENT, NODES, PATIENCE, REPLICA, Site, VIP
 
 pytestmark = pytest.mark.long
@@ -28,6 +28,66 @@ def site(make_cluster):
                 pytest.skip(f"{program} is not installed")
         return Site(make_cluster(2), page)
     return make
+
+
+HAPROXY_DEFAULTS = """global
+    maxconn 100
+    nbthread 1
+defaults
+    mode http
+    timeout connect 5s
+    timeout client 50s
+    timeout server 50s
+"""
+
+
+def start_haproxy_pair(pair, phase_s):
+    """Starts the second HAProxy so much later, which sets the phase between their server checks.
+    The client's host has the backends. Returns the two programs."""
+    for number in 11, 12:
+        pair.client.add_address(f"192.168.4.{number}/24")
+    (pair.cluster.directory / "index.html").write_text("served")
+    pair.spawn(network.CLIENT, "busybox", "httpd", "-f", "-p", 8080, "-h", pair.cluster.directory)
+    file = pair.cluster.directory / "haproxy.cfg"
+    file.write_text(HAPROXY_DEFAULTS + pair.block("# append to /etc/haproxy"))
+    proxies = {"n1": pair.spawn("n1", "haproxy", "-db", "-f", file)}
+    time.sleep(phase_s)
+    proxies["n2"] = pair.spawn("n2", "haproxy", "-db", "-f", file)
+    pair.start()
+    return proxies
+
+
+def block_backends(pair, rule):
+    pair.client.ns.run("nft", "-f", "-", stdin=f"""flush ruleset
+        table inet backends {{ chain input {{ type filter hook input priority 0; {rule}; }}; }}""")
+
+
+@pytest.mark.parametrize("phase_s", [0.3, 1, 1.7])
+@pytest.mark.parametrize("verdict", ["reject with tcp reset", "drop"], ids=["refused", "silent"])
+def test_an_haproxy_pair_keeps_its_vip_while_the_shared_backends_fail(site, verdict, phase_s):
+    pair = site("haproxy", "haproxy", "busybox")
+    start_haproxy_pair(pair, phase_s)
+    holder, _ = pair.roles()
+    releases = pair.cluster[holder].log_text().count("holding -> ")
+    for _ in range(2):
+        block_backends(pair, f"tcp dport 8080 {verdict}")
+        pair.wait_status("critical")
+        pair.client.ns.run("nft", "flush ruleset")
+        assert pair.roles()[0] == holder
+    assert pair.cluster[holder].log_text().count("holding -> ") == releases
+
+
+def test_an_haproxy_pair_moves_its_vip_for_a_fault_of_the_holder_alone(site):
+    pair = site("haproxy", "haproxy", "busybox", "curl")
+    proxies = start_haproxy_pair(pair, 0)
+    holder, other = pair.roles()
+    block_backends(pair, f"ip saddr {ADDRESSES[holder]} tcp dport 8080 reject with tcp reset")
+    pair.wait(lambda: pair.cluster.holders(VIP) == [other], "the VIP follows the backends")
+    assert pair.ask("curl", "-s", "-m", "2", "--noproxy", "*", VIP) == "served"
+    pair.client.ns.run("nft", "flush ruleset")
+    assert pair.roles() == [other, holder]
+    proxies[other].kill()
+    pair.cluster.wait_holder(holder, VIP)
 
 
 def test_a_dns_pair(site):

@@ -4,6 +4,7 @@ The reader must get the addresses and checks that they asked for, and each servi
 user, chroot and log that its package gave it. Run by `scripts/test --long deb`."""
 import contextlib
 import re
+import shutil
 import socket
 import struct
 
@@ -27,10 +28,11 @@ def make_site():
     if reason := stock.missing():
         pytest.skip(reason)
     with contextlib.ExitStack() as stack:
-        def make(wanted=SERVERS, suites=stock.SUITES):
+        def make(wanted=SERVERS, suites=stock.SUITES, after_quick_start=True):
             site = stack.enter_context(stock.site(wanted, suites))
-            site.quick_start()
-            site.roles(VIP)
+            if after_quick_start:
+                site.quick_start()
+                site.roles(VIP)
             return site
         yield make
 
@@ -66,7 +68,7 @@ def test_haproxy(make_site):
     assert all(("haproxy", "haproxy", "/var/lib/haproxy") in one for one in packaged)
     site.follow(block("# append to /etc/haproxy"), block(CONFIGURATION), block("systemctl reload"))
     holder, other = site.roles(VIP)
-    site.assert_configured([VIP], ["haproxy"])
+    site.assert_configured([VIP], ["haproxy", "backends"])
     assert is_served()
     assert [host.confinement("haproxy") for host in site.pair] == packaged
     assert "log /dev/log" in holder.read("/etc/haproxy/haproxy.cfg")
@@ -218,10 +220,18 @@ systemd-run --same-dir --unit k3s openssl s_server -accept 6443 -www -Verify 1 \
 """
 
 
-def test_k3s(make_site):
-    site, block = make_site(), reader_of("k3s")
-    site.follow(K3S, block("# append to /etc/rancher"), block("tls="), block(CONFIGURATION),
-                block("systemctl restart vipgossipd"))
+def test_k3s_on_a_new_cluster(make_site):
+    site, block = make_site(after_quick_start=False), reader_of("k3s")
+    quick_start = site.make_block().replace('cluster = "web"', 'cluster = "k3s"')
+    for host in site.pair:
+        if host is not site.pair[0]:
+            host.paste(f"timeout 10 bash -c ': </dev/tcp/{VIP}/6443'\n")  # as k3s does to join
+        shutil.copy(stock.package(), host.home)
+        for step in (K3S, block("# append to /etc/rancher"),
+                     quick_start.replace('vip "web"', 'vip "api"'), block("tls="),
+                     block(CONFIGURATION), block("systemctl restart vipgossipd")):
+            host.follow(step)
+        site.wait(lambda: site.holders(VIP), "a server has the VIP")
     holder, other = site.roles(VIP)
     site.assert_configured([VIP], ["api"])
     assert re.fullmatch(rf"node-name: kept\n#.*\ntls-san:\n +- {VIP}\n",

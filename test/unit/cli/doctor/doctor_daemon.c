@@ -228,7 +228,7 @@ static void test_problems_are_those_of_the_status_with_their_severity(void **sta
     answer(patient, TWO("\"state\": \"alive\", \"path\": \"direct\", \"hears_me\": false"));
     expect(patient, peers, DOCTOR_WARN, "two does not hear", "from this node to two, allow it");
     expect(patient, daemon_line, DOCTOR_WARN, "the status is warning", "See the other findings");
-    answer(patient, TWO("\"state\": \"unknown\", \"mac_failures\": 3"));
+    answer(patient, TWO("\"state\": \"unknown\", \"wrong_key_ms\": 3"));
     expect(patient, peers, DOCTOR_WARN, "different cluster key", "scp two:");
     answer(patient, TWO("\"state\": \"left\""));
     expect(patient, peers, DOCTOR_OK, "shut down cleanly", "");

@@ -153,7 +153,9 @@ static void pack_facts(struct packed *packed, const char *holder)
     (void)msgpack_pack_map(&packed->packer, 4);
     pack_text(packed, "vips");
     (void)msgpack_pack_array(&packed->packer, 1);
-    (void)msgpack_pack_map(&packed->packer, 4);
+    (void)msgpack_pack_map(&packed->packer, 5);
+    pack_text(packed, "verdict");
+    pack_text(packed, holder != NULL ? "served" : "down");
     pack_text(packed, "since_ms");
     (void)msgpack_pack_int(&packed->packer, 10000);
     pack_text(packed, "name");
@@ -210,7 +212,7 @@ static void test_status_is_a_verdict_then_tables_and_exits_with_the_verdict(void
     pack_facts(&facts, NULL);
     run = run_against((const char *const[4]){"status"}, &facts.buffer, "status");
     assert_int_equal(run.code, 2);
-    assert_memory_equal(run.out, "CRITICAL: VIP ingress has had no holder for 10 s", 48);
+    assert_memory_equal(run.out, "CRITICAL: ingress is down", 25);
     run_free(&run);
     msgpack_sbuffer_destroy(&facts.buffer);
 }
@@ -233,6 +235,7 @@ static void test_json_begins_with_the_verdict_and_keeps_unknown_keys(void **stat
                                  "  \"problem_folded\": [],\n"
                                  "  \"vips\": [\n"
                                  "    {\n"
+                                 "      \"verdict\": \"served\",\n"
                                  "      \"since_ms\": 10000,\n"
                                  "      \"name\": \"ingress\",\n"
                                  "      \"holder\": \"swarm-2\",\n"

@@ -214,15 +214,16 @@ static void test_docker_exec_is_in_each_command_or_in_one_footnote(void **state)
     snapshot_free(facts);
 }
 
-#define WAITS(tier) HELD ",'holders':['a'],'next':'b','tier':" #tier
+#define WAITS(tier) HELD ",'holders':['a'],'candidates':['a','b'],'next':'b','tier':" #tier
+#define DOWN        ",'verdict':'down'"
 #define FIT         ALIVE ",'healthy':true,'drained':false"
 
 static void test_a_better_node_that_waits_is_not_called_missing(void **state)
 {
     static const struct advice cases[] = {
-        {WAITS(1), {FIT}, "unhealthy: b has not taken over yet", "no healthy candidate"},
+        {WAITS(1) DOWN, {FIT}, "wait for the next results", "repair"},
         {WAITS(2), {FIT}, "drained: b has not taken over yet", "no other node"},
-        {WAITS(1), {FIT ",'unhealthy_vips':['v']"}, "no healthy candidate", "not taken over"},
+        {WAITS(1) DOWN, {FIT ",'unhealthy_vips':['v']"}, "repair", "wait for"},
         {WAITS(2), {FIT ",'drained_vips':['v']"}, "b is drained too", "not taken over"},
     };
 

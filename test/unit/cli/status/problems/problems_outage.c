@@ -55,7 +55,8 @@ static void assert_row(struct row row)
 
     (void)snprintf(
         text, sizeof(text),
-        "{'node':'a','isolated':%s,'interval_ms':200,'vips':[{'name':'v','since_ms':99999,%s}],"
+        "{'node':'a','isolated':%s,'interval_ms':200,"
+        "'vips':[{'name':'v','since_ms':99999,'candidates':['a','b'],%s}],"
         "'nodes':[{'name':'a','self':true,%s},{'name':'b',%s}],'checks':[{'name':'web',%s}]}",
         row.is_isolated ? "true" : "false", row.vip, snapshot_text_or(row.a, ALIVE),
         snapshot_text_or(row.b, ALIVE), snapshot_text_or(row.check, "'ok':true"));

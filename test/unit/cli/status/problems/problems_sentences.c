@@ -74,7 +74,8 @@ static void test_a_node_that_is_there_twice_is_one_problem(void **state)
 static void test_a_node_of_the_environment_is_to_get_the_same_variables(void **state)
 {
     (void)state;
-    assert_said("{'node':'10.0.0.1','nodes':[{'name':'10.0.0.1','self':true,'addresses':['10.0.0.1'"
+    assert_said("{'node':'10.0.0.1','environment':true,'container':true,"
+                "'nodes':[{'name':'10.0.0.1','self':true,'addresses':['10.0.0.1'"
                 "],'config_hash':'1'},{'name':'10.0.0.2','state':'alive','addresses':['10.0.0.2'],'"
                 "config_hash':'1'},{'name':'10.0.0.3','state':'alive','addresses':['10.0.0.3'],'"
                 "config_hash':'2','config':'differs'}]}",
@@ -125,7 +126,7 @@ static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **sta
 
 #define NO_STANDBY(mode, nodes)                                  \
     "{'node':'a','vips':[{'name':'v','holder':'a','mode':'" mode \
-    "','no_standby_ms':10000}],'nodes':[" nodes "]}"
+    "','candidates':['a','b','c'],'no_standby_ms':10000}],'nodes':[" nodes "]}"
 #define WITNESS       "{'name':'w','state':'left','witness':true}"
 #define STOPPED(name) ",{'name':'" name "','state':'left'}"
 
@@ -188,7 +189,6 @@ static void test_a_failover_for_a_pause_gets_a_setting_and_its_price(void **stat
         {PAUSED("", "available", 60000), "no setting tolerates"},
         {PAUSED("'environment':true,", "available", 2000), "VIPGOSSIP_PAUSE_TOLERANCE=2500ms"},
         {PAUSED("'nodes':[{'name':'a','pause_tolerance_ms':5000}],", "available", 2000), "5000ms"},
-        {PAUSED("'nodes':[{'name':'b','state':'alive'}],", "available", 2000), "upgrade all nodes"},
         {"{'node':'a','interval_ms':200,'vips':[{'name':'v','holder':'a','kernel_lease_ms':2000,"
          "'flapping':true,'fell_silent':{'node':'b','count':9,'length_ms':2000}}]}",
          "remove kernel_lease, set"},
@@ -225,26 +225,27 @@ static void test_what_weakens_the_next_failover_is_named(void **state)
 }
 
 /* The names are prefixes of each other, and occur in other words. */
-static void test_a_cause_comes_first_and_equal_problems_are_one(void **state)
+static void test_outages_come_first_and_equal_problems_are_one(void **state)
 {
     json_t *facts = json_pack("{s:s, s:[], s:[{s:s, s:b, s:s}]}", "node", "a", "vips", "checks",
                               "name", "web", "ok", false, "detail", "refused");
     struct problems problems;
-    const char *cause, *effect, *other;
+    const char *outage, *other, *cause;
 
     (void)state;
     for (int i = 0; i < 20; i++)
-        (void)json_array_append_new(json_object_get(facts, "vips"),
-                                    json_pack("{s:o, s:s, s:i}", "name",
-                                              json_sprintf(i == 0 ? "h" : "h%d", i), "holder",
-                                              i < 19 ? "a" : "b", "tier", 1));
+        (void)json_array_append_new(
+            json_object_get(facts, "vips"),
+            json_pack("{s:o, s:s, s:i, s:s, s:o}", "name", json_sprintf(i == 0 ? "h" : "h%d", i),
+                      "holder", i < 19 ? "a" : "b", "tier", 1, "verdict", "down", "verdict_reason",
+                      json_sprintf("%s is unhealthy", i < 19 ? "a" : "b")));
     problems_find(facts, NULL, &problems);
     problems_write(&problems, facts);
-    assert_int_equal(json_unpack(facts, "{s:[sss!]}", "problems", &cause, &effect, &other), 0);
+    assert_int_equal(json_unpack(facts, "{s:[sss!]}", "problems", &outage, &other, &cause), 0);
     assert_int_equal(json_array_size(problems.critical), 3);
+    assert_string_equal(outage, "h is down: a is unhealthy (also VIP h1, h2, h3 and 15 more)");
+    assert_string_equal(other, "h19 is down: b is unhealthy");
     assert_string_equal(cause, "check web failed on a: refused");
-    assert_non_null(strstr(effect, "can take over (also VIP h1, h2, h3 and 15 more)"));
-    assert_non_null(strstr(other, "VIP h19 is held by b"));
     problems_deinit(&problems);
     json_decref(facts);
 }
@@ -264,7 +265,7 @@ int main(void)
         cmocka_unit_test(test_a_failover_for_a_pause_gets_a_setting_and_its_price),
         cmocka_unit_test(test_a_user_namespace_is_not_taken_for_an_old_kernel),
         cmocka_unit_test(test_what_weakens_the_next_failover_is_named),
-        cmocka_unit_test(test_a_cause_comes_first_and_equal_problems_are_one),
+        cmocka_unit_test(test_outages_come_first_and_equal_problems_are_one),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

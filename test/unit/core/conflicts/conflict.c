@@ -186,7 +186,7 @@ static void test_other_interfaces_are_told_at_once_and_then_in_turn(void **unuse
     free(core);
 }
 
-/* A standby of an earlier version names it, and this node itself may hear it. */
+/* A standby names it, and this node itself may hear it. */
 static void test_another_interface_of_this_node_is_no_stranger_whoever_names_it(void **unused)
 {
     (void)unused;

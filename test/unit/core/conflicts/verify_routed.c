@@ -76,7 +76,7 @@ static void test_a_routed_vip_is_verified_by_what_its_pings_bring(void **unused)
         uint64_t news, verified, unverified;
     } cases[] = {
         {1, BIT(PING_VIP_REPLIED) | BIT(PING_CONFIRMED), 1, 0},
-        {0, BIT(PING_VIP_REPLIED), 1, 0},                          /* an earlier release */
+        {0, BIT(PING_VIP_REPLIED), 1, 0},                          /* a trimmed record */
         {1, BIT(PING_VIP_REPLIED) | BIT(PING_NODE_REPLIED), 0, 1}, /* routed to another host */
         {1, BIT(PING_CONFIRMED) | BIT(PING_NODE_REPLIED), 0, 1},   /* no way back */
         {1, BIT(PING_NODE_REPLIED), 0, 0}, /* pings to the VIP are filtered */

@@ -62,7 +62,6 @@ static void learn(struct core *core, uint8_t node, uint8_t flags, const struct r
     member->state = MEMBER_ALIVE;
     member->incarnation = 1;
     member->record.flags = flags;
-    member->record.capabilities = RECORD_CAPABILITIES_ALL;
     member->record.vip_count = 1;
     member->record.vips[0] = *entry;
     member->record.vips[0].vip = 77;

@@ -65,7 +65,6 @@ static void test_who_cannot_be_heard_and_has_no_successor_keeps_the_vip_until_it
     hold(core);
     struct record other = record_of(1, 1, VIP_STANDBY);
     other.vips[0].ready = VIP_READY_NO;
-    other.capabilities = RECORD_CAPABILITIES_ALL;
     hear(core, 1, &other);
     step(core, 1000, (struct event){.type = EVENT_MUTE, .mute.mute = true});
     run(core, 5 * T_NS);

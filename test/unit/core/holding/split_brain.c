@@ -271,7 +271,7 @@ static struct core *holder_of_a_group(void)
     return core;
 }
 
-/* A node of 1.5.0 that has yielded a group's leading VIP claims it back to even out the loads, and
+/* A node that has yielded a group's leading VIP claims it back, and
  * keeps the other VIPs meanwhile. Those have two holders until its claim is followed [SPEC R157].
  */
 static void test_a_holder_follows_a_claim_for_a_group_that_has_two_holders(void **unused)

@@ -110,7 +110,6 @@ static void test_a_chain_that_has_ended_is_followed_by_the_next(void **state)
     assert_true(fixture->hosts[BETA].core.seq[ALPHA] == seq_of_alpha(fixture));
 }
 
-/* A node of an earlier release knows nothing of it. */
 static void test_without_the_understanding_of_all_each_record_is_signed(void **state)
 {
     struct fixture *fixture = *state;

@@ -134,7 +134,7 @@ static void test_the_router_id_selects_the_port(void **state)
     assert_int_equal(conf.port, 7112);
 }
 
-static void test_listed_peers_stay_on_the_port_of_earlier_releases(void **state)
+static void test_listed_peers_stay_on_the_default_port(void **state)
 {
     (void)state;
     assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=52"), "");
@@ -169,7 +169,7 @@ int main(void)
         cmocka_unit_test(test_the_checks_of_keepalived_images_are_taken),
         cmocka_unit_test(test_with_their_variables_a_node_without_a_check_waits_before_it_preempts),
         cmocka_unit_test(test_the_router_id_selects_the_port),
-        cmocka_unit_test(test_listed_peers_stay_on_the_port_of_earlier_releases),
+        cmocka_unit_test(test_listed_peers_stay_on_the_default_port),
         cmocka_unit_test(test_the_key_that_is_offered_is_kept_for_the_next_start),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

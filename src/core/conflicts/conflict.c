@@ -32,6 +32,10 @@
  * because neighbours that learnt the wrong MAC cannot reach the holder meanwhile. */
 #define DEFEND_EVERY_NS NS_PER_S
 
+/* How long an heir has to claim its VIP. With the probes that follow, one that does not claim costs
+ * the clients less than a second [SPEC R167]. */
+#define INHERIT_NS (750 * NS_PER_MS)
+
 /* Does the MAC belong to a node that is alive or was recently? Otherwise it counts as foreign. */
 static bool is_trusted_mac(const struct core *core, uint8_t node, uint64_t mac)
 {
@@ -205,6 +209,17 @@ static bool note_occupied_on_peer(struct core *core, uint8_t node, uint8_t vip)
     return is_occupied;
 }
 
+/* Notes that another program, such as keepalived, releases the VIP on the occupants' hosts. */
+static void note_heirs(struct core *core, uint8_t vip)
+{
+    struct conflict *conflict = &core->conflicts[vip];
+    if (conflict->occupants == 0)
+        return;
+    conflict->heirs = conflict->occupants;
+    conflict->heirs_until = mono_add(core->now, INHERIT_NS);
+    core->dirty = true;
+}
+
 /* Announces the VIP when a stray copy appears on a peer, and when the copy or that peer goes.
  * Clients may have learnt the peer's MAC at any time in between [SPEC R83]. */
 static void follow_occupants(struct core *core, uint8_t vip)
@@ -212,6 +227,8 @@ static void follow_occupants(struct core *core, uint8_t vip)
     const uint64_t occupants = core_view_occupied(core, vip);
     if (occupants != core->conflicts[vip].occupants)
         vip_announce_again(core, vip);
+    if (occupants == 0)
+        note_heirs(core, vip);
     core->conflicts[vip].occupants = occupants;
 }
 
@@ -283,6 +300,7 @@ static void forget_conflict(struct core *core, uint8_t vip)
 void conflict_freed(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
+    note_heirs(core, vip);
     conflict->released_mac = conflict->mac != MAC_NONE ? conflict->mac : conflict->unknown_mac;
     conflict->unknown_mac = MAC_NONE;
     if (conflict->mac != MAC_NONE)
@@ -472,6 +490,8 @@ struct mono conflict_deadline(const struct core *core)
             struct mono late = mono_add(conflict->unknown_since, MAC_TRUST_NS);
             deadline = mono_min(deadline, mono_reached(core->now, soon) ? late : soon);
         }
+        if (mono_before(core->now, conflict->heirs_until))
+            deadline = mono_min(deadline, conflict->heirs_until);
         if (conflict->is_disputed)
             deadline = mono_min(deadline, conflict->defended_until);
         if (conflict->mac != MAC_NONE)
@@ -503,6 +523,7 @@ void conflict_reload(struct core *core, const struct core_reload *reload)
             forget_vip(core, vip);
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         struct conflict *conflict = &core->conflicts[vip];
+        conflict->heirs &= ~reload->nodes;
         conflict->disputed = ALL_ADDRESSES; /* the addresses may have changed */
         conflict->unknown_address = ALL_ADDRESSES;
         conflict->node = macs_owner(core, conflict->mac);

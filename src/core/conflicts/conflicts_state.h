@@ -86,6 +86,8 @@ struct conflict {
     uint64_t released_mac;   /* MAC of the host that last released the VIP */
     struct mono fell_silent; /* when probes showed the host gone; 0: never */
     uint64_t occupants;      /* core_view_occupied() at the last step */
+    uint64_t heirs;          /* the occupants when their program last released the VIP */
+    struct mono heirs_until; /* the other nodes leave the VIP to them until then */
     struct vetting vetting;
     struct conflict_probe probe;
 };

@@ -17,7 +17,7 @@ vg_units(
   health/health_holder_only.c health/swarm.c
   holding/address.c holding/arbiter_faults.c holding/arbiter_handover.c holding/claim_backlog.c
   holding/preserve.c holding/preserve_plain.c holding/split_brain.c holding/start.c
-  holding/start_delay.c
+  holding/own_heir.c holding/start_delay.c
   membership/gossip.c membership/incarnation.c
   quorum/electorate.c quorum/tally.c
   LINK core_support)

@@ -1,0 +1,107 @@
+# SPDX-License-Identifier: MIT
+"""Containers that start beside keepalived, and take over when it stops. keepalived's master is n2,
+which has the lower priority."""
+import shutil
+import time
+
+import pytest
+
+from lab import container, daemon, timing
+
+pytestmark = pytest.mark.skipif(not shutil.which("keepalived"),
+                                reason="keepalived is not installed")
+
+VIP = "10.77.0.100"
+PRIORITIES = {"n1": "200", "n2": "100"}
+MASTER = """vrrp_instance web {{
+    state BACKUP
+    version 3
+    advert_int 0.2
+    interface eth0
+    virtual_router_id 51
+    virtual_ipaddress {{
+        {addresses}
+    }}
+}}
+"""
+
+
+class Site:
+    def __init__(self, cluster):
+        self.cluster = cluster
+        self.nodes = {}
+        host = cluster.net.hosts["n2"]
+        self.master = daemon.Keepalived(host, cluster.directory / "keepalived")
+        cluster.closers.append(self.master.close)
+
+    def start(self, addresses=VIP, **more):
+        """The backup starts first, and finds keepalived's address before it hears its peer."""
+        hosts = self.cluster.net.hosts
+        self.master.file.write_text(MASTER.format(addresses=addresses))
+        self.master.start()
+        self.cluster.wait_holder("n2")
+        for name, priority in PRIORITIES.items():
+            node = container.Container(hosts[name], self.cluster.directory / f"run-{name}", {
+                "KEEPALIVED_UNICAST_PEERS": "10.77.0.1 10.77.0.2", "KEEPALIVED_PRIORITY": priority,
+                "KEEPALIVED_VIRTUAL_IPS": addresses, "VIPGOSSIP_KEY": self.cluster.key.strip(),
+                **more})
+            self.cluster.closers.append(node.close)
+            self.nodes[name] = node.start()
+            self.wait_status(name, "hears no peer" if name == "n1" else " alive ")
+        self.wait_status("n1", "on 10.77.0.2")
+
+    def wait_status(self, name, text):
+        self.cluster.wait_until(lambda: text in self.nodes[name].status().stdout,
+                                f"status on {name} says {text!r}")
+
+    def holders(self):
+        """Returns the nodes that have ever held a VIP."""
+        return {name for name, node in self.nodes.items() if "-> holding" in node.log_text()}
+
+    def switch(self):
+        """Stops keepalived. Returns holders() once the wait for the master's node is over."""
+        self.master.stop()
+        self.cluster.wait_until(self.holders, "a node holds the VIP")
+        time.sleep(1)
+        return self.holders()
+
+
+@pytest.fixture
+def site(make_cluster):
+    return Site(make_cluster(2))
+
+
+def test_a_backup_that_has_started_first_stops_saying_that_it_hears_no_peer(site):
+    site.start()
+    said = site.nodes["n1"].status().stdout
+    assert " alive " in said and "no peer" not in said
+
+
+@pytest.mark.parametrize("more", ({"VIPGOSSIP_PREEMPT": "no"}, {"KEEPALIVED_NOTIFY": "/bin/true"}),
+                         ids=("without preemption", "with a notify script"))
+@timing.sensitive()
+def test_the_vip_stays_on_the_host_of_keepaliveds_master(site, more):
+    site.start(**more)
+    assert site.switch() == {"n2"}
+
+
+@timing.sensitive()
+def test_a_group_stays_there_too(site):
+    for number, name in enumerate(PRIORITIES, 1):
+        site.cluster.net.hosts[name].add_interface("eth1", f"10.88.0.{number}")
+    site.start(f"{VIP} dev eth0\n10.88.0.100 dev eth1", VIPGOSSIP_PREEMPT="no")
+    assert site.switch() == {"n2"}
+
+
+@timing.sensitive()
+def test_a_node_that_would_preempt_takes_the_vip_directly(site):
+    site.start(VIPGOSSIP_PREEMPT_DELAY="0s")
+    assert site.switch() == {"n1"}
+
+
+@timing.sensitive()
+def test_a_drained_node_does_not_keep_the_vip(site):
+    site.start(VIPGOSSIP_PREEMPT="no")
+    site.nodes["n2"].run("vipgossip", "drain")
+    site.wait_status("n1", "drained")
+    assert site.switch() == {"n1"}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: MIT
+/* keepalived stops on the host of node 1, and this node has the higher priority [SPEC R167]. */
+#include "core_support.h"
+
+static const struct event freed = {.type = EVENT_FREED, .frame = {.vip = 0}};
+static const struct event reply = {.type = EVENT_FRAME, .frame = {.vip = 0, .mac = {[5] = 101}}};
+
+static struct core_config without_preemption(void)
+{
+    struct core_config config = default_config();
+    config.vips[0].preempt_delay_ns = DELAY_NEVER_NS;
+    return config;
+}
+
+/* Returns the record of node 1 while keepalived has the VIP on its host. */
+static struct record occupant(void)
+{
+    struct record record = record_of(1, 1, VIP_FAULT);
+    record.vips[0].ready = VIP_READY_NO;
+    record.link = (struct record_link){.vip = VIP_ID, .own_mac = 101, .foreign_mac = 101};
+    return record;
+}
+
+static struct core *beside_keepalived(const struct core_config *config, const struct record *record)
+{
+    struct core *core = serve_core(config);
+    core->arbiters[0].ever_held = false;
+    hear(core, 1, record);
+    tick(core, 1000);
+    step(core, 1000, reply);
+    assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    run(core, 300 * NS_PER_MS);
+    return core;
+}
+
+/* Returns the time until this node adds the address. */
+static uint64_t claim_ms(struct core *core)
+{
+    const struct mono began = core->now;
+    while (!core->arbiters[0].adding) {
+        assert_true(mono_elapsed(core->now, began) < 10 * NS_PER_S);
+        tick(core, mono_elapsed(core_deadline(core), core->now));
+    }
+    return mono_elapsed(core->now, began) / NS_PER_MS;
+}
+
+/* Returns the time from keepalived's release until this node adds the address, if node 1 is
+ * silent. */
+static uint64_t wait_ms(struct core_config config, struct record record)
+{
+    struct core *core = beside_keepalived(&config, &record);
+    step(core, 0, freed);
+    const uint64_t ret = claim_ms(core);
+    free(core);
+    return ret;
+}
+
+static void report(struct core *core, struct record *record, enum vip_state state)
+{
+    record->seq++;
+    record->link.foreign_mac = MAC_NONE;
+    record->vips[0].ready = state == VIP_FAULT ? VIP_READY_NO : VIP_READY_VACANT;
+    record->vips[0].state = (uint8_t)state;
+    hear(core, 1, record);
+}
+
+static void test_the_heir_keeps_the_vip(void **unused)
+{
+    (void)unused;
+    const struct core_config config = without_preemption();
+    struct record record = occupant();
+    struct core *core = beside_keepalived(&config, &record);
+    step(core, 0, freed);
+    run(core, 200 * NS_PER_MS);
+    report(core, &record, VIP_STANDBY);
+    assert_int_equal(core->arbiters[0].elected, 1);
+    report(core, &record, VIP_CLAIMING);
+    report(core, &record, VIP_HOLDING);
+    assert_int_not_equal(core_record(core)->vips[0].ready, VIP_READY_NO);
+    run(core, 2 * NS_PER_S);
+    assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
+    assert_false(core->arbiters[0].adding);
+    free(core);
+}
+
+/* keepalived may remove the address long after its advertisement, or send none. */
+static void test_the_wait_starts_again_when_the_heir_reports_the_address_gone(void **unused)
+{
+    (void)unused;
+    const struct core_config config = without_preemption();
+    struct record record = occupant();
+    struct core *core = beside_keepalived(&config, &record);
+    step(core, 0, freed);
+    run(core, 760 * NS_PER_MS);
+    assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
+    report(core, &record, VIP_FAULT);
+    assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
+    assert_in_range(claim_ms(core), 700, 999);
+    free(core);
+}
+
+static void test_an_heir_that_does_not_claim_costs_less_than_a_second(void **unused)
+{
+    (void)unused;
+    assert_in_range(wait_ms(without_preemption(), occupant()), 700, 999);
+}
+
+static void test_no_node_waits_for_a_drained_or_unhealthy_heir(void **unused)
+{
+    (void)unused;
+    struct record record = occupant();
+    record.flags |= RECORD_DRAINED;
+    assert_in_range(wait_ms(without_preemption(), record), 0, 50);
+    record = occupant();
+    record.vips[0].unhealthy = 1;
+    record.failed_check = 5;
+    assert_in_range(wait_ms(without_preemption(), record), 0, 50);
+}
+
+/* The fault of another VIP in the group makes the heir unhealthy until it has retried. */
+static void test_an_heir_without_a_failed_check_counts_as_healthy(void **unused)
+{
+    (void)unused;
+    struct record record = occupant();
+    record.vips[0].unhealthy = 1;
+    assert_in_range(wait_ms(without_preemption(), record), 700, 999);
+}
+
+static void test_only_a_node_that_would_preempt_the_heir_does_not_wait(void **unused)
+{
+    (void)unused;
+    struct core_config config = default_config();
+    struct record record = occupant();
+    assert_in_range(wait_ms(config, record), 0, 50);
+    config.vips[0].preempt = false;
+    assert_in_range(wait_ms(config, record), 700, 999);
+    config = default_config();
+    config.vips[0].holder_wins_tie = true;
+    record.vips[0].priority = config.vips[0].priority;
+    assert_in_range(wait_ms(config, record), 700, 999);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_the_heir_keeps_the_vip),
+        cmocka_unit_test(test_the_wait_starts_again_when_the_heir_reports_the_address_gone),
+        cmocka_unit_test(test_an_heir_that_does_not_claim_costs_less_than_a_second),
+        cmocka_unit_test(test_no_node_waits_for_a_drained_or_unhealthy_heir),
+        cmocka_unit_test(test_an_heir_without_a_failed_check_counts_as_healthy),
+        cmocka_unit_test(test_only_a_node_that_would_preempt_the_heir_does_not_wait),
+    };
+    return cmocka_run_group_tests_name("core_heir", tests, NULL, NULL);
+}

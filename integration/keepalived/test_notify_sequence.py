@@ -105,7 +105,7 @@ class Imported(Pair):
 
 
 class Variables(Pair):
-    """Has pause_tolerance, which KEEPALIVED.md asks for where the network may be late."""
+    """Preempts, like the keepalived.conf of the other pairs."""
 
     def install(self, name):
         return container.Container(self.net.hosts[name], self.directory / name, {
@@ -115,7 +115,7 @@ class Variables(Pair):
             "KEEPALIVED_CHECK_INTERVAL": "1", "KEEPALIVED_CHECK_RISE": "1",
             "KEEPALIVED_CHECK_FALL": "1", "KEEPALIVED_TRACK_INTERFACE_1": "eth1",
             "VIPGOSSIP_KEY": cluster.KEY_EXAMPLE, "VIPGOSSIP_NODE": name,
-            "VIPGOSSIP_PAUSE_TOLERANCE": "2800ms"})
+            "VIPGOSSIP_PREEMPT": "yes"})
 
 
 class Story:

@@ -47,6 +47,16 @@ static const char *escape(struct arena *arena, const char *text, const char *spe
     return ret != NULL ? ret : "";
 }
 
+/* Import cannot see the container's files, so it trusts any path but that of the images' own
+ * script, which the vipgossip image lacks. */
+static bool has_own_script(const struct image_variable *all)
+{
+    EACH_VARIABLE (one, all, IMAGE_NOTIFY)
+        if (strchr(one->text, '/') != NULL && strstr(one->text, IMAGE_OWN_FILES) == NULL)
+            return true;
+    return false;
+}
+
 /* The priority stands for the state. With "state MASTER", keepalived would ignore the delay. */
 static void add_election(struct writer *writer)
 {
@@ -60,7 +70,9 @@ static void add_election(struct writer *writer)
                  priority, image_differing_priority(all));
     add_line(writer, "state", "BACKUP");
     add_line(writer, "priority", image_text(all, IMAGE_PRIORITY, priority));
-    if (!image_checks_service(all))
+    if (has_own_script(all) && image_has_nopreempt(all))
+        add_line(writer, "nopreempt", "");
+    else if (!image_checks_service(all))
         add_line(writer, "preempt_delay", arena_format(writer->arena, "%d", IMAGE_PREEMPT_DELAY_S));
     if (image_router_id(all) != 0)
         add_line(writer, "virtual_router_id",

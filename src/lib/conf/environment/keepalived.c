@@ -10,8 +10,10 @@
 #include "parse/value.h"
 
 #include "common/array.h"
+#include "common/number.h"
 #include "conf/environment.h"
 #include "conf/image.h"
+#include "conf/pause.h"
 
 #include <assert.h>
 #include <sodium.h>
@@ -25,6 +27,9 @@
 /* The default router id of the osixia image. It maps to the default port. */
 #define ROUTER_ID_DEFAULT 51
 #define ROUTER_PORT_BASE  7200
+
+/* keepalived's backups wait for this many advertisements, one second apart by default. */
+#define DOWN_ADVERTS 3
 
 /* Argon2 parameters that fit a 50 MB container, and take about 1 s on a single-board computer. */
 #define PASSWORD_MEMORY (16 * 1024 * 1024)
@@ -321,16 +326,42 @@ static bool sees_service(const struct conf *conf)
     return false;
 }
 
+/* Makes the standbys wait as long as keepalived's backups did. VIPGOSSIP_PAUSE_TOLERANCE is parsed
+ * later, and overrides this. */
+static void tolerate_pauses(const struct image_variable *all, struct conf *conf)
+{
+    const int64_t advert_s = number_leading(image_text(all, IMAGE_ADVERT, "1"), 10);
+    const uint64_t down_ns =
+        DOWN_ADVERTS * span_min(advert_s > 0 ? (uint64_t)advert_s : 1, UINT8_MAX) * NS_PER_S;
+
+    if (conf->vips[0].mode != CONF_QUORUM &&
+        down_ns > conf->interval_ns + conf_pause_least_ns(conf->interval_ns))
+        conf->pause_tolerance_ns = span_min(down_ns - conf->interval_ns, CONF_PAUSE_MAX_NS);
+}
+
+/* A delay stands for nopreempt, because `preempt` would have to match on all nodes. */
+static uint64_t default_delay_ns(const struct image_variable *all, const struct conf *conf)
+{
+    if (keepalived_notify_runs(all) && image_has_nopreempt(all) &&
+        getenv("VIPGOSSIP_PREEMPT") == NULL)
+        return DELAY_NEVER_NS;
+    return sees_service(conf) ? 0 : IMAGE_PREEMPT_DELAY_S * NS_PER_S;
+}
+
+/* A notify script may promote a database. With one, the VIP makes no move that keepalived would not
+ * have made. */
 static int finish(const struct image_variable *all, struct conf_target *target)
 {
     struct conf *conf = &target->draft->conf;
     if (keepalived_notify_add(all, target) < 0 || keepalived_check_add(all, target) < 0)
         return -1;
-    if (sees_service(conf) || getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
+    if (keepalived_notify_runs(all))
+        tolerate_pauses(all, conf);
+    if (getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
     for (int i = 0; i < conf->vip_count; i++)
         if (conf->vips[i].preempt && conf->vips[i].pool == 0)
-            conf->vips[i].preempt_delay_ns = IMAGE_PREEMPT_DELAY_S * NS_PER_S;
+            conf->vips[i].preempt_delay_ns = default_delay_ns(all, conf);
     return 0;
 }
 
@@ -395,6 +426,8 @@ static const char *why_not_needed(const struct image_variable *all,
 
     if (one->row->role == IMAGE_STATE && has_priority)
         return "the live node with the highest priority holds the address";
+    if (one->row->role == IMAGE_ADVERT && keepalived_notify_runs(all))
+        return NULL;
     if (image_is_idle(all, one))
         return IMAGE_PREFIX "CHECK_PORT is not set";
     return one->row->why;

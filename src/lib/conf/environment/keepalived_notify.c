@@ -15,9 +15,6 @@
 
 #define WORD_BYTES 1024
 
-/* The keepalived images keep their default script below this. */
-#define IMAGES_OWN_FILES "/container/service"
-
 struct call {
     struct image_notify notify; /* its command is what follows the script */
     char script[WORD_BYTES];
@@ -121,23 +118,38 @@ static int add_to_vips(struct conf_target *target, const struct conf_place *plac
     return 0;
 }
 
-int keepalived_notify_add(const struct image_variable *all, struct conf_target *target)
+/* Returns the variable whose script can run, or NULL. It may be set under both of its names. */
+static const struct image_variable *find_call(const struct image_variable *all, struct call *ret)
+{
+    EACH_VARIABLE (one, all, IMAGE_NOTIFY) {
+        read_call(one->text, ret);
+        if (ret->can_run)
+            return one;
+    }
+    return NULL;
+}
+
+bool keepalived_notify_runs(const struct image_variable *all)
 {
     struct call call;
 
-    /* The variable may be set under both of its names. */
-    EACH_VARIABLE (one, all, IMAGE_NOTIFY) {
-        read_call(one->text, &call);
-        if (call.can_run)
-            return add_to_vips(
-                target, &(struct conf_place){NULL, 0, one->name, target->draft->error}, &call);
-    }
-    return 0;
+    return find_call(all, &call) != NULL;
+}
+
+int keepalived_notify_add(const struct image_variable *all, struct conf_target *target)
+{
+    struct call call;
+    const struct image_variable *one = find_call(all, &call);
+
+    if (one == NULL)
+        return 0;
+    return add_to_vips(target, &(struct conf_place){NULL, 0, one->name, target->draft->error},
+                       &call);
 }
 
 static bool is_images_default(const char *script)
 {
-    return strncmp(script, IMAGES_OWN_FILES, strlen(IMAGES_OWN_FILES)) == 0 &&
+    return strncmp(script, IMAGE_OWN_FILES, strlen(IMAGE_OWN_FILES)) == 0 &&
            access(script, F_OK) < 0;
 }
 

@@ -189,6 +189,26 @@ uint8_t image_default_priority(const struct image_variable *all)
     return (image != NULL ? image->priorities : osixia)[image_state(all)];
 }
 
+static bool has_weight(const struct image_variable *all)
+{
+    struct image_tracked tracked;
+
+    EACH_VARIABLE (one, all, IMAGE_TRACK)
+        for (const char *text = one->text; image_next_tracked(&text, &tracked);)
+            if (strcmp(tracked.weight, "0") != 0)
+                return true;
+    return image_checks_service(all) && strcmp(image_text(all, IMAGE_CHECK_WEIGHT, "0"), "0") != 0;
+}
+
+/* arcts' image has no nopreempt, and keepalived ignores it with "state MASTER". */
+bool image_has_nopreempt(const struct image_variable *all)
+{
+    const struct image_row *image = find_image(all);
+
+    return (image == NULL || image->priorities != arcts) && image_state(all) != IMAGE_MASTER &&
+           !has_weight(all);
+}
+
 uint8_t image_differing_priority(const struct image_variable *all)
 {
     const struct image_row *image = find_image(all);

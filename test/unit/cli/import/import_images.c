@@ -102,7 +102,10 @@ static void describe_vips(const struct conf *conf, char *ret)
             ADD(" %s", CONF_ADDRESS_STRING(&conf->addresses[vip->address_first + i]));
         ADD("%s%s%s", vip->interface[0] != '\0' ? " on " : "", vip->interface,
             vip->group[0] != '\0' ? " grouped" : "");
-        ADD(" after %us", (unsigned)(vip->preempt_delay_ns / NS_PER_S));
+        if (vip->preempt_delay_ns == DELAY_NEVER_NS)
+            ADD(" never");
+        else
+            ADD(" after %us", (unsigned)(vip->preempt_delay_ns / NS_PER_S));
     }
 }
 
@@ -224,7 +227,7 @@ static void test_the_examples_of_osixia(void **state)
          "KEEPALIVED_COMMAND_LINE_ARGUMENTS is not"},
         {{"UNICAST_PEERS=\"198.51.100.1 198.51.100.2\"", "VIRTUAL_IPS=\"198.51.100.9\"",
           "NOTIFY_SCRIPT=\"/bin/echo web\""},
-         .meaning = "priority 150; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 after 15s; "
+         .meaning = "priority 150; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 never; "
                     "any state runs /bin/echo web INSTANCE VI_1"},
         {{"VIRTUAL_IPS=198.51.100.9", "STATE=MASTER"},
          .meaning = "priority 151; vip 198.51.100.9 after 15s"},
@@ -271,7 +274,7 @@ static void test_the_examples_of_arcts(void **state)
     "INTERFACE=ens3", "STATE=BACKUP", "ROUTER_ID=30", "PRIORITY=120", "VIRTUAL_IPS=198.51.100.9", \
         "UNICAST_PEERS=198.51.100.1 - 198.51.100.2"
 #define SPOTS_MEANING \
-    "priority 120; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 on ens3 after 15s"
+    "priority 120; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 on ens3 never"
 
 static void test_the_examples_of_visibilityspots(void **state)
 {
@@ -289,6 +292,28 @@ static void test_the_examples_of_visibilityspots(void **state)
          .meaning = SPOTS_MEANING "; FAULT runs /bin/echo"},
         {{SPOTS, "NOTIFY=notify_stop \"/bin/echo\""},
          .meaning = SPOTS_MEANING "; STOP runs /bin/echo"},
+    };
+
+    (void)state;
+    assert_both_readers(examples, ARRAY_SIZE(examples));
+}
+
+#define RUNS_ECHO "; any state runs /bin/echo INSTANCE VI_1"
+
+static void test_a_notify_script_keeps_nopreempt_unless_the_container_preempted(void **state)
+{
+    static const struct example examples[] = {
+        {{"VIRTUAL_IP=198.51.100.9", "NOTIFY=/bin/echo", "CHECK_PORT=81"},
+         .meaning = "priority 150; vip 198.51.100.9 never; check port 127.0.0.1:81 every 1s within "
+                    "1s rise 2 fall 3 weight 0" RUNS_ECHO},
+        {{"VIRTUAL_IP=198.51.100.9", "NOTIFY=/bin/echo", "CHECK_PORT=81", "CHECK_WEIGHT=-60"},
+         .meaning = "priority 150; vip 198.51.100.9 after 0s; check port 127.0.0.1:81 every 1s "
+                    "within 1s rise 2 fall 3 weight -60" RUNS_ECHO},
+        {{"VIRTUAL_IPS=198.51.100.9", "NOTIFY=/bin/echo", "TRACK_INTERFACE_1=ens4 weight -5"},
+         .meaning = "priority 150; vip 198.51.100.9 after 15s; check link-ens4 ens4 rise 1 fall 1 "
+                    "weight -5" RUNS_ECHO},
+        {{ARCTS, "STATE=BACKUP", "NOTIFY=/bin/echo"},
+         .meaning = "priority 100" ARCTS_MEANING " after 15s" RUNS_ECHO},
     };
 
     (void)state;
@@ -374,6 +399,7 @@ int main(void)
         cmocka_unit_test(test_the_examples_of_osixia),
         cmocka_unit_test(test_the_examples_of_arcts),
         cmocka_unit_test(test_the_examples_of_visibilityspots),
+        cmocka_unit_test(test_a_notify_script_keeps_nopreempt_unless_the_container_preempted),
         cmocka_unit_test(test_a_check_command_has_the_defaults_of_its_image),
         cmocka_unit_test(test_the_examples_of_shawly),
         cmocka_unit_test(test_check_ip_never_selects_another_host_on_the_network),

@@ -10,6 +10,9 @@
 #define IMAGE_PREFIX   "KEEPALIVED_"
 #define IMAGE_INSTANCE "VI_1" /* the name that a notify script gets as its second argument */
 
+/* The images keep their default notify script below this. */
+#define IMAGE_OWN_FILES "/container/service"
+
 /* Most of the images use nopreempt. Without a check, vipgossip cannot tell when the other
  * containers are ready after Docker restarts, so it delays preemption. A swarm needs 5 to 10 s. */
 #define IMAGE_PREEMPT_DELAY_S 15
@@ -103,6 +106,8 @@ unsigned image_router_id(const struct image_variable *all);
 const struct image_variable *image_interface(const struct image_variable *all);
 /* Returns true if a script, a command or a port is checked. */
 bool image_checks_service(const struct image_variable *all);
+/* Returns true if the old container did not preempt, and no weight needs preemption. */
+bool image_has_nopreempt(const struct image_variable *all);
 /* Returns true if a variable with this role has a command as its value. */
 bool image_is_command(enum image_role role);
 

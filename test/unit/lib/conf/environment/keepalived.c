@@ -3,6 +3,7 @@
 #include "conf_support.h"
 #include "skip.h"
 
+#include "common/span.h"
 #include "conf/environment.h"
 #include "conf/key.h"
 #include "text/buffer.h"
@@ -239,6 +240,54 @@ static void test_a_script_is_found_in_each_usual_form(void **state)
     }
 }
 
+static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridden(void **state)
+{
+    static const char script[] = "KEEPALIVED_NOTIFY=/bin/echo";
+    static const struct {
+        const char *variables[2];
+        uint64_t delay_ns;
+        uint64_t tolerance_ms;
+    } cases[] = {
+        {{script}, DELAY_NEVER_NS, 2800},
+        {{NULL}, 15 * NS_PER_S, 0},
+        {{"KEEPALIVED_NOTIFY=/container/service/keepalived/assets/notify.sh"}, 15 * NS_PER_S, 0},
+        {{"KEEPALIVED_NOTIFY=/nowhere"}, 15 * NS_PER_S, 0},
+        {{script, "KEEPALIVED_STATE=MASTER"}, 15 * NS_PER_S, 2800},
+        {{script, "KEEPALIVED_ADVERT_INT=2"}, DELAY_NEVER_NS, 5800},
+        {{script, "KEEPALIVED_ADVERT_INT=99999999999"}, DELAY_NEVER_NS, 10000},
+        {{script, "VIPGOSSIP_PREEMPT=yes"}, 15 * NS_PER_S, 2800},
+        {{script, "VIPGOSSIP_PREEMPT=no"}, 0, 2800},
+        {{script, "VIPGOSSIP_PREEMPT_DELAY=1s"}, NS_PER_S, 2800},
+        {{script, "VIPGOSSIP_PAUSE_TOLERANCE=140ms"}, DELAY_NEVER_NS, 140},
+        {{script, "VIPGOSSIP_INTERVAL=1s"}, DELAY_NEVER_NS, 2000},
+        {{script, "VIPGOSSIP_INTERVAL=5s"}, DELAY_NEVER_NS, 0},
+        {{script, "VIPGOSSIP_MODE=quorum"}, DELAY_NEVER_NS, 0},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        read_good_environment((const char *const[]){
+            "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2 10.0.0.3", "VIPGOSSIP_KEY=" KEY,
+            "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", cases[i].variables[0], cases[i].variables[1], NULL});
+        assert_int_equal(conf.vips[0].preempt_delay_ns, cases[i].delay_ns);
+        assert_int_equal(conf.pause_tolerance_ns, cases[i].tolerance_ms * NS_PER_MS);
+    }
+}
+
+/* Otherwise nodes would report different configurations during an upgrade. */
+static void test_a_script_changes_no_setting_that_must_match_on_all_nodes(void **state)
+{
+    const char *variables[] = {COMPOSE, NULL, NULL};
+
+    (void)state;
+    read_good_environment(variables);
+    const uint32_t hash = conf_hash(&conf);
+    variables[sizeof(variables) / sizeof(variables[0]) - 2] = "KEEPALIVED_NOTIFY_SCRIPT=/bin/echo";
+    read_good_environment(variables);
+    assert_int_equal(conf.vips[0].preempt_delay_ns, DELAY_NEVER_NS);
+    assert_int_equal(conf_hash(&conf), hash);
+}
+
 static void test_the_addresses_of_a_pool_get_the_script_only_without_a_vip(void **state)
 {
     const char *variables[] = {"KEEPALIVED_UNICAST_PEERS=192.168.4.1 192.168.4.2",
@@ -431,6 +480,8 @@ int main(void)
         cmocka_unit_test(test_nodes_without_a_priority_have_that_of_the_images),
         cmocka_unit_test(test_the_state_breaks_the_tie_in_our_own_list_of_peers),
         cmocka_unit_test(test_a_script_is_found_in_each_usual_form),
+        cmocka_unit_test(test_a_script_that_runs_keeps_the_old_images_timing_unless_overridden),
+        cmocka_unit_test(test_a_script_changes_no_setting_that_must_match_on_all_nodes),
         cmocka_unit_test(test_the_addresses_of_a_pool_get_the_script_only_without_a_vip),
         cmocka_unit_test(test_what_cannot_be_is_refused_with_the_remedy),
         cmocka_unit_test(test_a_missing_key_is_offered_anew_without_a_directory),

@@ -3,6 +3,7 @@
 import re
 import subprocess
 import sys
+import time
 
 import pytest
 
@@ -144,6 +145,67 @@ def test_a_notify_script_gets_the_variables_of_the_hook(run):
         assert variables("FAULT")[:4] == ["fault", "fault", "vip", VIP]
         node.stop_cleanly()
         assert variables("STOP")[:4] == ["standby", "standby", "vip", VIP]
+
+
+def write_script(path, text):
+    path.write_text(f"#!/bin/sh\n{text}\n")
+    path.chmod(0o755)
+    return str(path)
+
+
+@pytest.mark.parametrize("previous", (False, True), ids=("same release", "previous release"))
+@timing.sensitive()
+def test_a_node_with_a_notify_script_does_not_take_the_vip_back(run, previous):
+    if previous and (reason := earlier.missing()):
+        pytest.skip(reason)
+    both = {"KEEPALIVED_NOTIFY": "/bin/true", "KEEPALIVED_CHECK_SCRIPT": "true"}
+    path = f"{earlier.programs()}:" if previous else ""
+    nodes = [run("n2", KEEPALIVED_PRIORITY="100", PATH=path + container.PATH, **both)]
+    run.cluster.wait_holder("n2")
+    nodes.append(run("n1", KEEPALIVED_PRIORITY="200", **both))
+    wait_well(run, nodes)
+    time.sleep(2)
+    assert run.cluster.holders(VIP) == {"n2"}
+
+
+def test_a_notify_script_sees_the_containers_variables_but_no_key_and_a_check_sees_none(run):
+    key = lab_cluster.KEY_EXAMPLE
+    theirs = {"TOKEN": lab_cluster.keygen().strip(), "HOOK_URL": "a b=c", "PATH": container.PATH,
+              "http_proxy": "http://127.0.0.1:9", "KEEPALIVED_PRIORITY": "200",
+              **{f"MANY_{number}": "x" for number in range(1000)}}
+    with parity.scripts() as directory:
+        notify, check = (
+            write_script(directory / name, f"env >{directory}/{name}.new && "
+                                           f"mv {directory}/{name}.new {directory}/{name}.env")
+            for name in ("notify", "check"))
+        run("n1", KEEPALIVED_NOTIFY=notify, KEEPALIVED_CHECK_SCRIPT=check, VIPGOSSIP_KEY=key,
+            KEEPALIVED_AUTH_PASS="wh1sper", COPY=f"'{key}'", VIPGOSSIP_LOG_LEVEL="info", **theirs)
+        run.cluster.wait_until((directory / "notify.env").exists, "the script has run")
+        seen = (directory / "notify.env").read_text()
+        assert {f"{name}={text}" for name, text in theirs.items()} <= set(seen.splitlines())
+        assert not [word for word in (key, "wh1sper", "VIPGOSSIP_LOG_LEVEL") if word in seen]
+        assert not re.search("TOKEN|proxy", (directory / "check.env").read_text())
+
+
+@pytest.mark.long
+@timing.sensitive()
+def test_a_slow_notify_script_finishes_and_a_hanging_one_makes_way_for_the_next_call(run):
+    with parity.scripts() as directory:
+        def start(name, priority, text):
+            return run(name, KEEPALIVED_PRIORITY=priority, KEEPALIVED_NOTIFY=write_script(
+                directory / name, f"{text}\ntouch {directory}/{name}.$3"))
+
+        first = start("n1", "200", '[ "$3" != MASTER ] || sleep 14')
+        run.cluster.wait_holder("n1")
+        second = start("n2", "100", '[ "$3" != BACKUP ] || sleep 600')
+        time.sleep(12)
+        run.cluster.wait_until((directory / "n1.MASTER").exists, "the slow script finishes")
+        assert "killed" not in first.log_text() + second.log_text()
+        stopped = time.monotonic()
+        first.stop_cleanly()
+        run.cluster.wait_until((directory / "n2.MASTER").exists, "the next call runs")
+        assert time.monotonic() - stopped < 3
+        assert "BACKUP: timed out" in second.log_text()
 
 
 def listen(run, name):

@@ -187,7 +187,7 @@ static _Noreturn void exec_engine(struct parent *parent, const char *path)
     explicit_bzero(parent->setup->conf.words, sizeof(parent->setup->conf.words));
     const int setup = ipc_setup_write(parent->setup);
     fds[IPC_FD_CONF - LAUNCH_FD_FIRST] = setup;
-    execute(&(struct launch_program){child->name, path, -1, fds, count},
+    execute(&(struct launch_program){child->name, path, -1, fds, count, false},
             setup < 0 ? setup : privilege_drop_engine(&parent->user));
 }
 
@@ -232,6 +232,7 @@ static int start_engine_with_keys(struct parent *parent)
 static _Noreturn void exec_checker(const struct parent *parent)
 {
     const struct child *child = &parent->children[CHILD_CHECKER];
+    const bool is_in_container = (parent->setup->deployment & IPC_IN_CONTAINER) != 0;
     const int setup = ipc_setup_write(parent->setup);
     const int fds[] = {
         AT(IPC_CHECKER_FD_ENGINE) = parent->channels[CHANNEL_ENGINE_CHECKER][1],
@@ -244,7 +245,7 @@ static _Noreturn void exec_checker(const struct parent *parent)
     };
 
     execute(&(struct launch_program){child->name, child->name, parent->checker_file, fds,
-                                     ARRAY_SIZE(fds)},
+                                     ARRAY_SIZE(fds), is_in_container},
             setup < 0 ? setup : privilege_drop_checker(&parent->user, &parent->setup->conf));
 }
 
@@ -291,7 +292,7 @@ static _Noreturn void exec_webhook(const struct parent *parent)
     };
 
     execute(&(struct launch_program){child->name, child->name, parent->webhook_program, fds,
-                                     ARRAY_SIZE(fds)},
+                                     ARRAY_SIZE(fds), false},
             error);
 }
 

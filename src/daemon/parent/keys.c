@@ -8,6 +8,7 @@
 
 #include <sodium.h>
 #include <string.h>
+#include <unistd.h>
 
 /* More stack than a key derivation uses. */
 #define STACK_BYTES 16384
@@ -45,6 +46,27 @@ static void read_in_child(void *conf, void *ret)
     report->result = conf_keys_read(conf, &report->keys, &report->error);
 }
 
+/* Overwrites each variable that contains the key, whatever its name, because a container's notify
+ * scripts get the variables. An env file that Compose also uses for ${NAME} leaves such a copy. */
+static void wipe_variables_with(const uint8_t key[static KEY_BYTES])
+{
+    char text[CONF_KEY_TEXT];
+
+    conf_key_text(key, text);
+    for (char *const *entry = environ; *entry != NULL; entry++)
+        if (strstr(*entry, text) != NULL)
+            explicit_bzero(*entry, strlen(*entry));
+    sodium_memzero(text, sizeof(text));
+}
+
+static void wipe_copies(const struct conf_keys *keys)
+{
+    for (unsigned i = 0; i < keys->cluster_count; i++)
+        wipe_variables_with(keys->cluster[i]);
+    if (keys->has_node_key)
+        wipe_variables_with(keys->node_key);
+}
+
 int keys_read(struct keys *keys, struct conf *conf)
 {
     struct report *report = map_locked(sizeof(*report));
@@ -65,6 +87,7 @@ int keys_read(struct keys *keys, struct conf *conf)
     sandbox_unmap_private(report, sizeof(*report));
     explicit_bzero(conf->key_text, sizeof(conf->key_text));
     conf_environment_wipe_key();
+    wipe_copies(&keys->current);
     if (result < 0)
         log_error("%s", error.text);
     return result;

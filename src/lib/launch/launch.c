@@ -3,6 +3,7 @@
 
 #include "common/array.h"
 #include "common/span.h"
+#include "launch/carried.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -26,7 +27,7 @@
  * one. */
 #define FDS_OPEN_MAX 1024
 
-/* The only variables that a program inherits. In particular, VIPGOSSIP_KEY is not passed on. */
+/* The only variables that act on a program. In particular, VIPGOSSIP_KEY is not passed on. */
 static const char *const passed_names[] = {"JOURNAL_STREAM", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS",
                                            "LSAN_OPTIONS"};
 #define PASSED_COUNT ARRAY_SIZE(passed_names)
@@ -156,7 +157,7 @@ int launch_exec(const struct launch_program *program)
 {
     char name[32];
     char *const arguments[] = {name, NULL};
-    char *environment[PASSED_COUNT + 1] = {NULL};
+    char *passed[PASSED_COUNT + 1] = {NULL};
     size_t count = 0;
     int file = program->file;
     const int result = renumber_fds(program, &file);
@@ -165,9 +166,12 @@ int launch_exec(const struct launch_program *program)
         return result;
     (void)snprintf(name, sizeof(name), "%s", program->name);
     for (size_t i = 0; i < PASSED_COUNT; i++) {
-        environment[count] = find_variable(passed_names[i]);
-        count += environment[count] != NULL ? 1 : 0;
+        passed[count] = find_variable(passed_names[i]);
+        count += passed[count] != NULL ? 1 : 0;
     }
+    char *const *environment = program->carries_variables ? carried_wrap(passed) : passed;
+    if (environment == NULL)
+        return -ENOMEM;
     if (file >= 0)
         (void)execveat(file, "", arguments, environment, AT_EMPTY_PATH);
     else

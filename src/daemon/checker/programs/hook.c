@@ -6,6 +6,7 @@
 #include "common/name.h"
 #include "common/number.h"
 #include "common/span.h"
+#include "launch/carried.h"
 #include "log/log.h"
 #include "script/executed.h"
 #include "text/buffer.h"
@@ -233,6 +234,7 @@ static enum ipc_hook_end classify_exit(const struct hook *hook, int code)
 static void end_call(struct hook *hook, enum ipc_hook_end end, const char *line)
 {
     hook->spawn = NULL;
+    hook->is_overdue = false;
     (void)uv_timer_stop(&hook->timer);
     if (hook->notify.result.type != 0)
         report_notify(hook, end, line);
@@ -248,14 +250,31 @@ static void end_call(struct hook *hook, enum ipc_hook_end end, const char *line)
     hook->changed(hook->arg);
 }
 
-static void on_timeout(uv_timer_t *timer)
+static void kill_call(struct hook *hook)
 {
-    struct hook *hook = timer->data;
-
     log_warning("hook %s, %s: timed out after %" PRIu64 " ms (hook_timeout) and was killed",
                 hook->program, hook->event, hook->timeout_ms);
     spawn_kill(hook->spawn);
     end_call(hook, IPC_HOOK_END_FAILED, "timed out (hook_timeout)");
+}
+
+/* keepalived gives a script no time limit, and a container's variables cannot raise ours. So the
+ * default limit ends a notify script there only when another call needs its turn. */
+static bool may_run_overdue(const struct hook *hook)
+{
+    return hook->is_in_container && hook->notify.result.type != 0 &&
+           !hook->conf->has_hook_timeout && hook->lingering < SPAWN_LINGERING_MAX;
+}
+
+static void on_timeout(uv_timer_t *timer)
+{
+    struct hook *hook = timer->data;
+
+    hook->is_overdue = may_run_overdue(hook);
+    if (hook->is_overdue)
+        hook->changed(hook->arg);
+    else
+        kill_call(hook);
 }
 
 /* Returns true for a `reassert` call that had nothing to fix. Such calls occur twice a minute. */
@@ -287,6 +306,8 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 
 static void prepare_call(struct hook *hook, const char *event, const struct conf_words *command)
 {
+    if (hook->is_overdue)
+        kill_call(hook);
     hook->event = event;
     hook->vip[0] = '\0';
     hook->notify.result.type = 0;
@@ -369,9 +390,9 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
                                      .node = hook->node};
     struct environment environment;
     char priority[sizeof("255")];
-    struct spawn_plan plan = {.environment = environment.list};
+    struct spawn_plan plan = {0};
     const unsigned count = spawn_arguments(hook->conf, &notify->exec, request.arguments);
-    const int error = prepare_notify(hook, &request, call);
+    int error = prepare_notify(hook, &request, call);
 
     if (error != 0)
         return error;
@@ -389,7 +410,11 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
         log_warning("notify %s runs without privileges, not as %s; %s", hook->program, request.user,
                     hook->is_in_container ? "`user` has no effect in a container"
                                           : "on a systemd host, run '" SCRIPT_ENABLE "'");
-    return start_program(hook, &plan);
+    const char **variables = carried_unwrap(environment.list);
+    plan.environment = variables;
+    error = variables != NULL ? start_program(hook, &plan) : -ENOMEM;
+    free(variables);
+    return error;
 }
 
 /* Checks the notify section again, because a reload may have changed it since the event was
@@ -427,7 +452,7 @@ void hook_close(struct hook *hook)
 
 enum hook_state hook_state(const struct hook *hook)
 {
-    if (hook->spawn != NULL)
+    if (hook->spawn != NULL && !hook->is_overdue)
         return HOOK_RUNS;
     return hook->lingering < SPAWN_LINGERING_MAX ? HOOK_IDLE : HOOK_HANGS;
 }

@@ -15,7 +15,7 @@
 struct spawn;
 
 enum hook_state {
-    HOOK_IDLE,  /* ready for the next call */
+    HOOK_IDLE,  /* ready for the next call, which kills an overdue one */
     HOOK_RUNS,  /* a call is in progress */
     HOOK_HANGS, /* too many killed calls have not exited */
 };
@@ -40,6 +40,7 @@ struct hook {
     char program[PATH_MAX];      /* copied, because a reload may replace `conf` */
     char vip[CONF_NAME_MAX + 1]; /* the VIP whose addresses the call may move, or empty */
     uint64_t timeout_ms;
+    bool is_overdue;            /* the current call has run past its timeout */
     unsigned lingering;         /* killed programs that have not exited yet */
     void (*changed)(void *arg); /* called when hook_state() changes outside hook_call() */
     void (*ended)(void *arg, const struct ipc_hook_result *result);

@@ -66,7 +66,7 @@ const struct conf_keyword conf_keywords[] = {
     {"spread", TOP(spread), .type = CONF_TYPE_BOOLEAN, .flags = CONF_SHOW | CONF_HASH_IF_SET,
      .hash = 2, .variable = "VIPGOSSIP_SPREAD"},
     {"hook", TOP(hook), .type = CONF_TYPE_HOOK, .flags = CONF_SHOW_PROGRAM | CONF_LIST},
-    {"hook_timeout", TOP(hook_timeout_ns), .type = CONF_TYPE_DURATION, .flags = CONF_SHOW,
+    {"hook_timeout", TOP(hook_timeout_ns), .type = CONF_TYPE_HOOK_TIMEOUT, .flags = CONF_SHOW,
      .range = {100 * NS_PER_MS, 10 * NS_PER_M}, .preset = "10s"},
     {"webhook", TOP(webhook), .type = CONF_TYPE_WEBHOOK, .variable = "VIPGOSSIP_WEBHOOK"},
     {"webhook_file", TOP(webhook_file), .type = CONF_TYPE_WEBHOOK_FILE, .range = {1, CONF_PATH_MAX},

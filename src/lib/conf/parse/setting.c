@@ -223,6 +223,12 @@ static int parse_hook(struct conf_input *in)
     return parse_program(in);
 }
 
+static int parse_hook_timeout(struct conf_input *in)
+{
+    in->conf->has_hook_timeout = !in->is_default;
+    return parse_duration(in);
+}
+
 static int parse_webhook(struct conf_input *in)
 {
     struct conf_url parts;
@@ -474,6 +480,7 @@ static conf_parser *const parsers[CONF_TYPE_COUNT] = {
     [CONF_TYPE_HEARTBEAT_INTERFACE] = parse_heartbeat_interface,
     [CONF_TYPE_PAUSE_TOLERANCE] = defer_pause_tolerance,
     [CONF_TYPE_HOOK] = parse_hook,
+    [CONF_TYPE_HOOK_TIMEOUT] = parse_hook_timeout,
     [CONF_TYPE_WEBHOOK] = parse_webhook,
     [CONF_TYPE_WEBHOOK_FILE] = parse_webhook_file,
     [CONF_TYPE_WEBHOOK_PROXY] = parse_webhook_proxy,

@@ -271,6 +271,7 @@ struct conf {
     uint32_t hook_id;       /* name_id() of the hook's path, as the engine gets no `words` */
     bool hook_is_cloud;     /* the hook is vipgossip-cloud */
     bool webhook_is_hook;   /* set as 1.2 set a hook, so a program also expects the hook's events */
+    bool has_hook_timeout;  /* set explicitly, so it also ends a container's notify script */
     uint64_t hook_timeout_ns;
     struct conf_words webhook; /* the URL, also if it comes from the file; count 0: none */
     char webhook_file[CONF_PATH_MAX + 1];

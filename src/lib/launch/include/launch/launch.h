@@ -41,6 +41,7 @@ struct launch_program {
     int file;       /* from launch_open(), or -1 to execute `path` */
     const int *fds; /* renumbered from LAUNCH_FD_FIRST; a negative one leaves a gap */
     size_t fd_count;
+    bool carries_variables; /* see launch/carried.h */
 };
 
 /* Executes the program with a minimal environment. Returns only on failure, with -errno. */

@@ -23,6 +23,7 @@ static const char *const samples[CONF_TYPE_COUNT][2] = {
     [CONF_TYPE_HEARTBEAT_INTERFACE] = {"eth1 join = 10.0.0.8", "eth2 join = 10.0.0.8"},
     [CONF_TYPE_PAUSE_TOLERANCE] = {"140ms", "10s"},
     [CONF_TYPE_HOOK] = {"/bin/one", "{/bin/one, two}"},
+    [CONF_TYPE_HOOK_TIMEOUT] = {"1s", "2s"},
     [CONF_TYPE_WEBHOOK] = {"'http://a/one'", "'http://a/two'"},
     [CONF_TYPE_WEBHOOK_PROXY] = {"'http://one:3128'", "'http://two:3128/'"},
     [CONF_TYPE_WEBHOOK_FILE] = {"/one", "/two"},

@@ -3,6 +3,7 @@
 hosts with real Docker engines. Run by `scripts/test --long docker`, which prints the figures."""
 import datetime
 import json
+import re
 import signal
 import time
 

@@ -11,7 +11,8 @@ import time
 
 import pytest
 
-from lab import artifacts, docker_hosts, http_client, pages, paths, quick_start, watch
+from lab import (artifacts, docker_hosts, http_client, pages, paths, quick_start, steady_client,
+                 watch)
 from lab.docker_hosts import TASK, VIP, until
 
 pytestmark = pytest.mark.docker
@@ -19,8 +20,12 @@ PAGE = "docs/DOCKER.md"
 SERVICE = "web_proxy"
 PRIORITIES = {"node-1": 200, "node-2": 100}
 SWITCH_SECONDS = 1
-# An imported configuration tolerates a pause as long as keepalived does.
-FAILOVER_SECONDS = {"variables": 1.5, "file": 4}
+WAYS = ("variables", "file")
+# Both ways tolerate a pause as long as keepalived does.
+FAILOVER_SECONDS = 4
+# Longer than a container without a check waits before it preempts.
+PREEMPTION_SECONDS = 20
+OLD_BEHAVIOUR = "-e VIPGOSSIP_PREEMPT=no -e VIPGOSSIP_PAUSE_TOLERANCE=2800ms"
 # keepalived waits for up to four advertisements, and Docker has to start and stop containers.
 BACK_SECONDS = 8
 # Nothing may be waited for this long in a healthy cluster.
@@ -57,6 +62,17 @@ RUN_OLD = (f"docker run -d --name keepalived --restart=always --net=host {CAPABI
 CREATE_OLD = (f"docker service create -q --no-resolve-image --name keepalived --mode global "
               f"--network host {CAPABILITIES} --mount type=bind,src={MOUNT.replace(':', ',dst=')} "
               f"{OLD_IMAGE}")
+NOTIFY = "/etc/keepalived/promote"
+PROMOTE = """#!/bin/bash
+[ "$3" = MASTER ] || exit 0
+exec 3<>"/dev/tcp/127.0.0.1/$REDIS_PORT"
+printf 'REPLICAOF NO ONE\\r\\n' >&3
+read -r <&3
+"""
+WITH_NOTIFY = f"-e REDIS_PORT=6379 -v {NOTIFY}:{NOTIFY}"
+RUN_REDIS = ("docker run -d --name redis --restart=always --net=host localhost:0/redis "
+             "/usr/bin/redis-server --protected-mode no --appendonly yes --dir /tmp "
+             "--repl-diskless-sync-delay 0")
 COMPOSE = """version: "3.8"
 services:
   keepalived:
@@ -74,9 +90,8 @@ services:
 """
 
 
-def pack_keepalived():
-    """Returns a tar archive with this machine's keepalived, and what that needs."""
-    programs = [shutil.which("keepalived"), "/bin/true"]
+def pack(*programs):
+    """Returns a tar archive with these programs of this machine, and what they need."""
     libraries = set(re.findall(r"(/\S+) \(", subprocess.getoutput(f"ldd {' '.join(programs)}")))
     return subprocess.run(["tar", "-chP", "--transform=s|^/||", "/etc/passwd", "/etc/group",
                            *programs, *libraries, "--no-recursion", "/run", "/tmp"],
@@ -94,22 +109,21 @@ class Site:
         for host, peer in (self.master, self.backup), (self.backup, self.master):
             host.sh(docker_hosts.PROXY_IMAGE)
             host.sh(f"""docker import -c 'CMD ["{shutil.which("keepalived")}", "-nlP"]' """
-                    f"- {OLD_IMAGE}", pack_keepalived())
+                    f"- {OLD_IMAGE}", pack(shutil.which("keepalived"), "/bin/true", "/bin/bash"))
             host.sh("mkdir /etc/keepalived; cat >/etc/keepalived/keepalived.conf",
                     CONFIGURATION.format(priority=PRIORITIES[host.name], peer=peer.address,
                                          vip=VIP).encode())
-        self.key = self.master.sh("docker run --rm vipgossip vipgossip keygen")
+        self.key = self.master.sh(pages.block(PAGE, "export VIPGOSSIP_KEY") + "echo $VIPGOSSIP_KEY")
 
-    def paste(self, host, start, options=""):
-        """Runs the manual's block that begins so, with this host's priority and more options."""
+    def paste(self, host, start, options=OLD_BEHAVIOUR):
+        """Runs the manual's block that begins so, with this host's priority and these options."""
         block = pages.block(PAGE, start)
         return host.sh(f"export VIPGOSSIP_KEY={self.key}\n" + block.replace(
             "PRIORITY=200", f"PRIORITY={PRIORITIES[host.name]}").replace(
             "docker compose", "docker-compose").replace(
-            "==node-1", f"=={self.master.name}").replace(" -e VIPGOSSIP_KEY ",
-                                                         f" -e VIPGOSSIP_KEY {options} "))
+            "==node-1", f"=={self.master.name}").replace(OLD_BEHAVIOUR, options))
 
-    def start_vipgossip(self, host, way, options=""):
+    def start_vipgossip(self, host, way, options=OLD_BEHAVIOUR):
         self.paste(host, {"file": "mkdir -p /etc/vipgossip && (umask 077; echo \"$VIPGOSSIP_KEY",
                           "variables": "docker run -d --name vipgossip --restart=always "
                                        "--net=host --cap-add=NET_ADMIN"}[way], options)
@@ -127,8 +141,32 @@ class Site:
         wait(lambda: "BACKUP STATE" in self.backup.sh(
             "docker logs $(docker ps -q -f name=keepalived) 2>&1", check=False), "it is a backup")
 
-    def wait_holder(self, container="vipgossip"):
-        wait(lambda: status(self.backup, container)["vips"][0]["holder"], "the VIP has a holder")
+    def switch(self, way, options=OLD_BEHAVIOUR):
+        """The manual's three steps. The backup starts first, and so hears no peer for a while."""
+        for host in self.backup, self.master:
+            self.start_vipgossip(host, way, options)
+            wait(lambda: (status(host, "vipgossip") or {}).get("status") == "critical",
+                 f"{host.name} finds keepalived's address")
+        self.wait_ready()
+        for host in self.backup, self.master:
+            self.paste(host, "docker update --restart=no")
+        self.wait_ok()
+
+    def serve_redis(self):
+        """Runs the primary beside keepalived's master, and a replica that a script promotes."""
+        self.use_nopreempt()
+        for host in self.master, self.backup:
+            host.sh("docker import - localhost:0/redis", pack("/usr/bin/redis-server"))
+            host.sh(RUN_REDIS + (f" --replicaof {self.master.address} 6379"
+                                 if host is self.backup else ""))
+            host.sh(f"cat >{NOTIFY}; chmod 755 {NOTIFY}; "
+                    f"sed -i '/state BACKUP/a notify {NOTIFY}' /etc/keepalived/keepalived.conf",
+                    PROMOTE.encode())
+            host.sh("docker run -d --restart=always -p 80:80 localhost:0/proxy")
+            host.sh(RUN_OLD.replace(OLD_IMAGE, f"{WITH_NOTIFY} {OLD_IMAGE}"))
+            self.wait_served(self.master)
+        wait(lambda: "master_link_status:up" in self.backup.host.ns.run(
+            "redis-cli", "info", "replication", check=False), "the replica has the data")
 
     def assert_stays(self, switch):
         since_ns = time.monotonic_ns()
@@ -190,7 +228,7 @@ class Site:
         assert self.outage("the switch", action) <= SWITCH_SECONDS
         assert self.addresses.dual_ms(VIP, since_ns) == 0
 
-    def assert_fails_over(self, seconds):
+    def assert_fails_over(self):
         """Cuts the holder's power, and boots that host again."""
         holder = self.hosts.holder()
         [standby] = set(self.hosts.all) - {holder}
@@ -199,7 +237,7 @@ class Site:
             holder.power_off()
             self.wait_served(standby)
 
-        assert self.outage("the failover", cut) <= seconds
+        assert self.outage("the failover", cut) <= FAILOVER_SECONDS
         holder.host.ns.ip(f"address flush to {VIP}", "link set eth0 up")
         holder.boot()
 
@@ -224,27 +262,22 @@ def site():
         yield Site(hosts, addresses)
 
 
-@pytest.mark.parametrize("way", FAILOVER_SECONDS)
+@pytest.mark.parametrize("way", WAYS)
 @pytest.mark.two_holders("the kernel of a host without power")
 def test_the_procedure_switches_fails_over_and_goes_back(site, way):
     site.serve(lambda host: host.sh(RUN_OLD))
-
-    def switch():
-        for host in site.hosts.all:
-            site.start_vipgossip(host, way)
-        site.wait_ready()
-        for host in site.backup, site.master:
-            site.paste(host, "docker update --restart=no")
-        site.wait_ok()
-
-    site.assert_harmless(switch)
-    site.assert_fails_over(FAILOVER_SECONDS[way])
-    site.wait_served(site.master)
+    site.assert_stays(lambda: site.switch(way))
+    if way == "file":
+        assert site.master.sh("stat -c %a /etc/vipgossip/*").split() == ["600"] * 2
+    site.assert_fails_over()
     site.wait_ok()
+    # keepalived.conf has no nopreempt, but the line for variables has its equivalent.
+    holder = site.master if way == "file" else site.backup
+    site.wait_served(holder)
     assert not site.master.sh("docker ps -q -f name=keepalived")
 
     def go_back():
-        for host in site.backup, site.master:
+        for host in sorted(site.hosts.all, key=lambda one: one is holder):
             site.paste(host, "docker stop vipgossip")
         for host in site.hosts.all:
             site.paste(host, "docker update --restart=always")
@@ -255,26 +288,37 @@ def test_the_procedure_switches_fails_over_and_goes_back(site, way):
     assert site.addresses.dual_ms(VIP, since_ns) == 0
 
 
-@pytest.mark.parametrize("way", FAILOVER_SECONDS)
+@pytest.mark.parametrize("way", WAYS)
 @pytest.mark.two_holders("the kernel of a host without power")
 def test_the_vip_stays_on_a_master_of_lower_priority_under_nopreempt(site, way):
     site.use_nopreempt()
     site.serve(lambda host: host.sh(RUN_OLD))
     site.fail_over_to_lower_priority()
+    site.assert_stays(lambda: site.switch(way))
+    site.assert_fails_over()
 
-    def switch():
-        for host in site.hosts.all:
-            site.start_vipgossip(host, way, "-e VIPGOSSIP_PREEMPT=no")
-        site.wait_ready()
-        site.paste(site.backup, "# Only with nopreempt or a database, on each backup:")
-        for host in site.backup, site.master:
-            site.paste(host, "docker update --restart=no")
-        site.wait_holder()
-        site.paste(site.backup, "# On each backup that you have drained")
+
+@pytest.mark.parametrize("primary, options", (("node-2", OLD_BEHAVIOUR), ("node-1", "")),
+                         ids=("as printed", "with only the script"))
+@pytest.mark.two_holders("the kernel of a host without power")
+def test_redis_loses_no_write_in_the_switch_or_when_its_old_primary_returns(site, primary, options):
+    if primary != site.master.name:
+        site.master, site.backup = site.backup, site.master
+    site.serve_redis()
+    with contextlib.closing(steady_client.RedisClient(site.hosts.client.ns, VIP)) as client:
+        site.assert_stays(lambda: site.switch(
+            "variables", f"{options} {WITH_NOTIFY} -e KEEPALIVED_NOTIFY={NOTIFY}"))
+        assert client.served and not client.lost_writes()
+        site.assert_fails_over()
         site.wait_ok()
-
-    site.assert_stays(switch)
-    site.assert_fails_over(FAILOVER_SECONDS[way])
+        returned = time.monotonic()
+        time.sleep(PREEMPTION_SECONDS)
+        start, end = client.outage(returned)
+        assert end - start <= SWITCH_SECONDS and site.served_by() == site.backup.name
+        lost = client.lost_writes()
+        print(f"{len(lost)} of {len(client.served)} confirmed writes are lost")
+        # Redis replicates asynchronously, so the power cut can cost a write under keepalived too.
+        assert len(lost) <= 1
 
 
 @pytest.mark.parametrize("first", ("master", "backup"))
@@ -294,7 +338,7 @@ def test_a_container_that_replaces_a_killed_keepalived_deletes_its_address(site,
         wait(site.served_by, "the client is served")
 
     assert site.outage("the switch", replace) <= 2 * SWITCH_SECONDS
-    site.assert_fails_over(FAILOVER_SECONDS["variables"])
+    site.assert_fails_over()
 
 
 @pytest.mark.two_holders("the kernel of a host without power")
@@ -312,7 +356,7 @@ def test_the_command_that_status_prints_after_a_kill_restores_the_failover(site)
         site.wait_ok()
 
     site.assert_harmless(kill_and_delete)
-    site.assert_fails_over(FAILOVER_SECONDS["file"])
+    site.assert_fails_over()
 
 
 def test_compose_replaces_the_image_in_place(site):
@@ -360,10 +404,7 @@ def test_the_stack_keeps_the_vip_on_a_master_of_lower_priority_under_nopreempt(s
     def switch():
         site.deploy_stack()
         site.wait_ready(TASK)
-        site.paste(site.backup, "# Only with nopreempt or a database, on each backup of the swarm")
         site.paste(site.hosts.all[0], "docker service update")
-        site.wait_holder(TASK)
-        site.paste(site.backup, "# On each backup of the swarm that you have drained")
         site.wait_ok(TASK)
 
     site.assert_stays(switch)

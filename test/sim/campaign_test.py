@@ -54,7 +54,7 @@ class Baselines(unittest.TestCase):
 class Manual(unittest.TestCase):
     def test_the_manual_explains_each_excuse_that_clients_notice(self):
         noticed, _ = campaign.EXCUSES.read_text("utf-8").split("No client notices these")
-        page = (campaign.EXCUSES.parents[2] / "docs/internals/EXCUSES.md").read_text("utf-8")
+        page = (campaign.EXCUSES.parents[2] / "docs/reference/RARE.md").read_text("utf-8")
         self.assertEqual([name for name in re.findall(r"^ +X\((\w+),", noticed, re.M)
                           if f"`{name}`" not in page], [])
 

@@ -2,7 +2,7 @@
 /*
  * excuses: the exceptions that the judge makes to its rules. Each has a name, a rule of the SPEC,
  * the function that computes its time limit (judge_limits.c), and a reason. An excuse with
- * no_time_ns lasts exactly as long as its cause. docs/internals/EXCUSES.md has those that
+ * no_time_ns lasts exactly as long as its cause. docs/reference/RARE.md has those that
  * clients notice.
  *
  * An excuse needs a cause in the simulated world. What a node says of itself may rule one out, but

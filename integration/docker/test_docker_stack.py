@@ -90,6 +90,7 @@ def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
     pair = swarm.all[:2]
     key = pair[0].sh("docker run --rm vipgossip vipgossip keygen")
     name = line.split("--name ")[1].split()[0]
+    line = re.sub(r".*VIPGOSSIP_PREEMPT.*\n", "", line)  # as for a stateless service
     try:
         for host, priority in zip(pair, (200, 100)):
             host.sh(f"export VIPGOSSIP_KEY={key}; mkdir -p /etc/vipgossip; "

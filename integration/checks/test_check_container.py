@@ -65,6 +65,72 @@ def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
     cluster.assert_no_overlap()
 
 
+def reboot(cluster, name, task):
+    """Docker still lists the task afterwards, as exited."""
+    task.end()
+    cluster[name].stop_cleanly()
+    cluster.wait_until(lambda: cluster["n1"].vip()["verdict_cause"] == "node_stopped", "it is gone")
+    cluster.start(name)
+
+
+@timing.sensitive()
+def test_a_global_service_without_a_standby_is_a_warning_after_a_reboot(following):
+    cluster, first, second = following(2, **OFTEN)
+    first.node_task("proxy")
+    task = second.node_task("proxy")
+    cluster.start().settle("n1")
+    reboot(cluster, "n2", task)
+    for name in cluster.nodes:
+        wait_status(cluster, name, 1, "VIP web has no standby: role check proxy passes on no other")
+    task = second.node_task("proxy", health="starting")
+    wait_status(cluster, "n2", 1, "a container of proxy is starting")
+    task.turn("healthy")
+    for name in cluster.nodes:
+        wait_status(cluster, name, 0, "OK")
+
+
+def assert_ok_without_standby(cluster):
+    for node in cluster.nodes.values():
+        cluster.wait_until(lambda: node.vip()["verdict_cause"] == "no_role", "there is no standby")
+    cluster.quiet(1, lambda: all(node.status()["status"] == "ok" and node.vip()["verdict_intended"]
+                                 for node in cluster.nodes.values()))
+
+
+@timing.sensitive()
+def test_a_rolling_update_of_a_global_service_is_no_warning(following):
+    cluster, *engines = following(2, **OFTEN)
+    tasks = [engine.node_task("proxy") for engine in engines]
+    cluster.start().settle("n1")
+    for engine, task in zip(engines, tasks):
+        for node in cluster.nodes.values():
+            cluster.wait_until(lambda: node.vip()["verdict"] == "served", "there is a standby")
+        task.end()
+        successor = engine.node_task("proxy", health="starting")
+        assert_ok_without_standby(cluster)
+        successor.turn("healthy")
+
+
+@timing.sensitive()
+def test_one_replica_needs_no_standby(following):
+    cluster, first, second = following(2, **OFTEN)
+    second.node_task("proxy", slot="1").end()
+    first.node_task("proxy", slot="1")
+    cluster.start().settle("n1")
+    assert_ok_without_standby(cluster)
+
+
+@timing.sensitive()
+def test_the_primary_of_a_global_database_needs_no_standby(following):
+    cluster, *engines = following(2)
+    for (name, node), engine in zip(cluster.nodes.items(), engines):
+        engine.node_task("db")
+        node.write_config({**cluster.config, "check": {
+            "db": {"container": "db", "docker_socket": str(engine.path), "role": True, **OFTEN},
+            "primary": {"exec": ["/usr/bin/test", name, "=", "n1"], "role": True, **OFTEN}}})
+    cluster.start().settle("n1")
+    assert_ok_without_standby(cluster)
+
+
 def test_each_way_out_of_service_and_back(following):
     cluster, engine = following(**NEVER)
     task = engine.task("proxy", StopSignal="SIGUSR1")

@@ -167,9 +167,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         elif path == "/events":
             self.stream(urllib.parse.parse_qs(url.query))
         elif path == "/containers/json":
-            filters = json.loads(urllib.parse.parse_qs(url.query).get("filters", ["{}"])[0])
+            query = urllib.parse.parse_qs(url.query)
+            filters = json.loads(query.get("filters", ["{}"])[0])
+            hidden = () if "all" in query else ("created", "exited")
             chosen = [one.listed() for one in engine.containers
-                      if one.state not in ("created", "exited") and one.matches(filters)]
+                      if one.state not in hidden and one.matches(filters)]
             engine.listed.update(one["Names"][0] for one in chosen)
             time.sleep(engine.list_seconds)
             self.reply(200, json.dumps(chosen).encode())
@@ -229,6 +231,13 @@ class Engine(socketserver.ThreadingUnixStreamServer):
     def task(self, service: str, health: Optional[str] = "healthy", **config: Any) -> Container:
         return self.run(f"{service}.1.{secrets.token_hex(12)}", {SWARM_SERVICE: service}, health,
                         **config)
+
+    def node_task(self, service: str, slot: str = "", health: str = "healthy") -> Container:
+        """A task with the labels that name its node. Without a slot, its service is global."""
+        node = self.swarm.setdefault("NodeID", secrets.token_hex(12))
+        name = f"{service}.{slot or node}.{secrets.token_hex(12)}"
+        return self.run(name, {SWARM_SERVICE: service, "com.docker.swarm.node.id": node,
+                               "com.docker.swarm.task.name": name}, health)
 
     def create(self, service: str, address: str, ports: Optional[str] = None,
                health: Optional[str] = "healthy") -> Container:

@@ -27,6 +27,9 @@
 /* Address probes and the rerun of a check do not shrink with the interval [SPEC R66, R79]. */
 #define MOVE_MIN_NS (2 * NS_PER_S)
 
+/* A rolling update may leave a global service without a standby for this long. */
+#define UPDATE_NS (2 * NS_PER_M)
+
 /* A restarted standby probes the VIP again within this time [SPEC R86]. */
 #define PROBE_AFTER_RESTART_NS (15 * NS_PER_S)
 
@@ -213,17 +216,19 @@ static bool is_failure(const struct core *core, const struct finding *finding)
 }
 
 /* Is the lack of a standby by design? Without fail_open, a drained node is not even a last resort.
- * A VIP that follows a role or a container never promises a standby. */
+ * A VIP that follows a role or a container promises no standby, unless all nodes should have it. */
 static bool is_intended(const struct subject *subject, const struct finding *finding,
                         uint64_t excused)
 {
+    const bool may_be_alone = !subject->facts->expects_role;
     if (subject->facts->needs_no_standby && !is_failure(subject->core, finding))
         return true;
     if (finding->cause == CAUSE_DRAINED) {
         return (finding->nodes[CAUSE_DRAINED] & excused) != 0 ||
-               group_follows_role(subject->core, subject->vip);
+               (may_be_alone && group_follows_role(subject->core, subject->vip));
     }
-    return finding->cause == CAUSE_NO_ROLE || finding->cause == CAUSE_NO_CONTAINER;
+    return may_be_alone &&
+           (finding->cause == CAUSE_NO_ROLE || finding->cause == CAUSE_NO_CONTAINER);
 }
 
 /* Returns the obstacle of a standby that is known to have its container or role, or else the
@@ -444,6 +449,16 @@ static uint64_t patience_ns(const struct finding *finding, uint64_t interval_ns)
                              : SETTLE_INTERVALS * interval_ns;
 }
 
+/* An update takes the role from a standby that was ready. Any other verdict in between, as during a
+ * reboot, rules it out. */
+static struct mono find_update_end(const struct verdict_state *state, const struct finding *finding,
+                                   struct mono now)
+{
+    if (finding->cause != CAUSE_NO_ROLE || !finding->is_intended)
+        return (struct mono){0};
+    return state->value == VERDICT_SERVED ? mono_add(now, UPDATE_NS) : state->update_ends;
+}
+
 bool verdict_settle(struct verdict_state *state, const struct finding *finding,
                     uint64_t interval_ns, struct mono now)
 {
@@ -467,8 +482,20 @@ bool verdict_settle(struct verdict_state *state, const struct finding *finding,
                                     .cause = finding->cause,
                                     .is_intended = finding->is_intended,
                                     .since = is_new ? now : state->since,
-                                    .due = MONO_NEVER};
+                                    .due = MONO_NEVER,
+                                    .update_ends = find_update_end(state, finding, now)};
     return true;
+}
+
+bool verdict_allows_update(const struct verdict_state *state, struct mono now)
+{
+    return state->value == VERDICT_SERVED || mono_before(now, state->update_ends);
+}
+
+struct mono verdict_deadline(const struct verdict_state *state, struct mono now)
+{
+    return mono_before(now, state->update_ends) ? mono_min(state->due, state->update_ends)
+                                                : state->due;
 }
 
 const char *verdict_name(enum verdict verdict)

@@ -35,7 +35,8 @@ void refresh_verdicts(struct engine *engine)
         verdicts_judge(engine, vip, service_of(engine, vip));
         if (is_news(&before, &engine->diagnosis.verdicts[vip]))
             event_log_verdict(engine, vip, before.value);
-        engine->refresh_due = mono_min(engine->refresh_due, engine->diagnosis.verdicts[vip].due);
+        engine->refresh_due = mono_min(
+            engine->refresh_due, verdict_deadline(&engine->diagnosis.verdicts[vip], engine->now));
     }
     if (mono_before(engine->now, engine->requests.migration_ends))
         engine->refresh_due = mono_min(engine->refresh_due, engine->requests.migration_ends);

@@ -191,6 +191,68 @@ static void test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intende
     assert_true(verdict_misses_standby(&state));
 }
 
+static void test_a_standby_without_the_role_is_missed_only_if_it_should_have_it(void **unused)
+{
+    static const struct {
+        const char *cause;
+        uint8_t flags;
+    } standbys[] = {{"no_role", RECORD_HEALTHY}, {"drained", RECORD_HEALTHY | RECORD_DRAINED}};
+    const struct verdict_facts expects_role = {.expects_role = true};
+    const struct verdict_facts single = {.expects_role = true, .needs_no_standby = true};
+
+    (void)unused;
+    for (size_t i = 0; i < sizeof standbys / sizeof standbys[0]; i++) {
+        struct core *core = first_of(2);
+        struct record record = record_of(1, 1, VIP_STANDBY);
+        record.vips[0].ready = VIP_READY_NO;
+        record.flags = standbys[i].flags;
+        hold(core);
+        core->config.check_count = 1;
+        core->config.checks[0].vips = BIT(0);
+        core->config.roles = BIT(0);
+        hear(core, 1, &record);
+        assert_true(expect(core, no_facts, "unprotected", standbys[i].cause).is_intended);
+        assert_false(expect(core, expects_role, "unprotected", standbys[i].cause).is_intended);
+        assert_true(expect(core, single, "unprotected", standbys[i].cause).is_intended);
+        free(core);
+    }
+}
+
+/* Makes the finding the verdict, and returns the time at which it has become that. */
+static struct mono settle(struct verdict_state *state, struct finding finding, struct mono now)
+{
+    while (!verdict_settle(state, &finding, T_NS, now)) {
+        now = state->due;
+    }
+    return now;
+}
+
+static void test_only_a_standby_that_was_just_ready_may_be_updating(void **unused)
+{
+    const struct finding served = {.value = VERDICT_SERVED};
+    const struct finding stopped = {.value = VERDICT_UNPROTECTED, .cause = CAUSE_NODE_STOPPED};
+    const struct finding no_role = {
+        .value = VERDICT_UNPROTECTED, .cause = CAUSE_NO_ROLE, .is_intended = true};
+    struct mono now = {NS_PER_S};
+    struct verdict_state state = verdict_initial(now);
+
+    (void)unused;
+    now = settle(&state, no_role, now);
+    assert_false(verdict_allows_update(&state, now));
+
+    now = settle(&state, no_role, settle(&state, served, now));
+    const struct mono end = mono_add(now, 2 * NS_PER_M);
+    now = settle(&state, no_role, mono_add(now, NS_PER_M));
+    assert_true(verdict_allows_update(&state, now));
+    assert_int_equal(verdict_deadline(&state, now).ns, end.ns);
+    assert_false(verdict_allows_update(&state, end));
+    assert_int_equal(verdict_deadline(&state, end).ns, MONO_NEVER.ns);
+
+    now = settle(&state, no_role, settle(&state, served, end));
+    now = settle(&state, no_role, settle(&state, stopped, now));
+    assert_false(verdict_allows_update(&state, now));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -204,6 +266,8 @@ int main(void)
         cmocka_unit_test(test_a_container_that_starts_does_not_end_an_outage),
         cmocka_unit_test(test_an_address_is_unused_at_once_only_at_startup),
         cmocka_unit_test(test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intended),
+        cmocka_unit_test(test_a_standby_without_the_role_is_missed_only_if_it_should_have_it),
+        cmocka_unit_test(test_only_a_standby_that_was_just_ready_may_be_updating),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -128,7 +128,12 @@ static void report_too_few(const struct view *view, int live)
 
 static void judge_standby(const struct view *view, const struct snapshot_vip *vip)
 {
-    if (vip->verdict_intended || vip->holder == NULL || vip->no_standby_ms < GRACE_MS)
+    /* The daemon has already allowed for an update, and OK must not come first after a boot. */
+    const bool lacks_task =
+        snapshot_equals(vip->verdict, "unprotected") && problems_has_cause(vip, "no_role");
+
+    if (vip->verdict_intended || vip->holder == NULL ||
+        (!lacks_task && vip->no_standby_ms < GRACE_MS))
         return;
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
     const struct advice_text otherwise =
@@ -144,6 +149,11 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
     else if (drained != NULL)
         problems_remedy(view, "after the maintenance, %s",
                         advice_undrain(view->facts, drained, vip->name).text);
+    else if (lacks_task)
+        problems_remedy(view,
+                        "wait until another task of the global service is healthy; run 'docker "
+                        "service ls' on a manager to see how many run; %s",
+                        otherwise.text);
     else
         remedy_shortage(view, vip, otherwise.text);
 }

@@ -66,6 +66,7 @@ struct verdict_facts {
     bool link_failed;      /* the VIP's interface on this node is unusable */
     bool is_migrating;     /* `vipgossip migrate` is under way, so keepalived may serve the VIP */
     bool needs_no_standby; /* the configuration requires no standby, as with min_nodes = 1 */
+    bool expects_role;     /* the VIP's role checks should pass on the standbys too */
     /* When the previous verdict began, or MONO_NEVER if it says that clients are served. */
     struct mono unserved_since;
 };
@@ -89,6 +90,8 @@ struct verdict_state {
     enum verdict pending; /* a worse finding that has not lasted yet, if `due` is set */
     struct mono pending_since;
     struct mono due; /* when that becomes the verdict, or MONO_NEVER */
+    /* Until then, a rolling update may explain why no standby has the role; otherwise 0. */
+    struct mono update_ends;
 };
 
 /* Judges the VIP from what the core knows at `now`. */
@@ -101,9 +104,16 @@ bool verdict_lost_all_at_once(const struct core *core);
 struct verdict_state verdict_initial(struct mono now);
 
 /* Makes the finding the verdict: a better one at once, and a worse one once it has outlasted an
- * ordinary move. Returns whether it did. If not, call again at `state->due`. */
+ * ordinary move. Returns whether it did. */
 bool verdict_settle(struct verdict_state *state, const struct finding *finding,
                     uint64_t interval_ns, struct mono now);
+
+/* Returns true if a standby has the role, or had it so recently that a rolling update may be under
+ * way. The caller then leaves `expects_role` unset. */
+bool verdict_allows_update(const struct verdict_state *state, struct mono now);
+
+/* Returns when to judge again although nothing changes, or MONO_NEVER. */
+struct mono verdict_deadline(const struct verdict_state *state, struct mono now);
 
 /* Returns "served", "unprotected", "down", "unused" or "unknown". */
 const char *verdict_name(enum verdict verdict);

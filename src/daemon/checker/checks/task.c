@@ -81,6 +81,7 @@ static enum ipc_outcome apply_start_period(struct task *task, enum ipc_outcome o
 void task_report(struct task *task, enum ipc_outcome outcome, const char *detail)
 {
     struct ipc_result result = {.type = IPC_CHECKER_RESULT,
+                                .is_global = task->is_global,
                                 .outcome = apply_start_period(task, outcome),
                                 .generation = task->generation};
 

@@ -5,6 +5,7 @@
 #include "docker/docker_state.h"
 
 #include "common/number.h"
+#include "text/buffer.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -56,6 +57,18 @@ static bool belongs_to_table(const struct containers *containers, const json_t *
     if (containers->name[0] == '\0')
         return labels_are_ours(labels) && !labels_are_one_off(labels);
     return has_label(labels, containers->name) || has_name(item, containers->name);
+}
+
+/* Swarm names a task SERVICE.NODE.ID if its service is global, and otherwise SERVICE.SLOT.ID. A
+ * worker has no other way to learn the mode. */
+static bool is_global_task(const json_t *item)
+{
+    const json_t *labels = json_object_get(item, "Labels");
+    const char *node = docker_string(labels, "com.docker.swarm.node.id");
+    const char *slot = strchr(docker_string(labels, "com.docker.swarm.task.name"), '.');
+
+    return slot != NULL && strncmp(slot + 1, node, strlen(node)) == 0 &&
+           slot[1 + strlen(node)] == '.';
 }
 
 /* IDs are validated because they become part of a URL. */
@@ -250,6 +263,8 @@ void containers_query_path(enum containers_query query, const char *name,
     else
         (void)snprintf(ret, CONTAINERS_PATH_SIZE, FILTERED_PATH, queries[query].filter,
                        queries[query].before, name, queries[query].after);
+    if (query == CONTAINERS_SIMILAR)
+        (void)buffer_append(ret, CONTAINERS_PATH_SIZE, "&all=1");
 }
 
 static json_t *parse_reply(const struct containers_reply *reply)
@@ -268,6 +283,7 @@ bool containers_apply_list(struct containers *containers, const struct container
     {
         if (!belongs_to_table(containers, item))
             continue;
+        containers->is_global = is_global_task(item);
         struct container *container = find_container(containers, docker_string(item, "Id"));
 
         if (container == NULL) {
@@ -317,11 +333,19 @@ void containers_find_similar(struct containers *containers, const char *json, si
     size_t i;
 
     containers->similar[0] = '\0';
+    if (json_is_array(list) && containers->count == 0)
+        containers->is_global = false;
     json_array_foreach(list, i, item)
     {
         const char *service = docker_string(json_object_get(item, "Labels"), LABEL_SWARM_SERVICE);
 
-        if (strstr(service, containers->name) != NULL && strcmp(service, containers->name) != 0)
+        /* After a boot, only an exited task may show that the service is global. */
+        if (strcmp(service, containers->name) == 0) {
+            containers->is_global = is_global_task(item);
+            containers->similar[0] = '\0';
+            break;
+        }
+        if (strstr(service, containers->name) != NULL)
             (void)snprintf(containers->similar, sizeof(containers->similar), "%s", service);
     }
     json_decref(list);

@@ -100,6 +100,7 @@ struct containers {
     unsigned count;
     struct endings endings;       /* only for pools */
     bool is_listed;               /* at least one listing has ended */
+    bool is_global;               /* the last container seen is a task of a global Swarm service */
     char similar[IPC_DETAIL_MAX]; /* a local service whose name contains `name` */
 };
 
@@ -131,7 +132,8 @@ bool containers_apply_list(struct containers *containers, const struct container
 void containers_end_listing(struct containers *containers, uint64_t sent_ns);
 void containers_free(struct containers *containers);
 
-/* Searches a reply for a service whose name contains the configured one. */
+/* Searches a reply for a service whose name contains the configured one. An exited task of the
+ * configured service shows instead that the name is right, and whether the service is global. */
 void containers_find_similar(struct containers *containers, const char *json, size_t length);
 
 /* Applies an event. Returns true if it concerns a container, whose entry is then due. */

@@ -27,6 +27,24 @@ static bool has_failed_link(const struct engine *engine, uint8_t vip)
            engine->inputs.interfaces[vip].reason != IPC_LINK_UP;
 }
 
+/* Returns true if the VIP has role checks, and each follows a global Swarm service. Any other role,
+ * such as a database's primary, is meant to be on one node only. */
+static bool follows_global_service(const struct engine *engine, uint8_t vip)
+{
+    bool ret = false;
+
+    EACH_BIT (index, conf_checks(&engine->conf)) {
+        const struct conf_check *check = &engine->conf.checks[index];
+
+        if (!check->role || !cause_check_applies(&engine->conf, check, vip))
+            continue;
+        if (!engine->inputs.checks[index].is_global)
+            return false;
+        ret = true;
+    }
+    return ret;
+}
+
 static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)
 {
     const struct service_status *service = &engine->inputs.services[vip];
@@ -36,6 +54,8 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
                           service->vip == engine->core_config.vips[vip].id,
         .link_failed = has_failed_link(engine, vip),
         .needs_no_standby = !wants_standby(&engine->conf, &engine->conf.vips[vip]),
+        .expects_role = engine->conf.vips[vip].pool == 0 && follows_global_service(engine, vip) &&
+                        !verdict_allows_update(previous, engine->now),
         .unserved_since = verdict_serves(previous->value) ? MONO_NEVER : previous->since,
     };
 

@@ -33,6 +33,7 @@ void from_checker_result(void *arg, const struct ipc_result *result)
     struct check_status *note = &engine->inputs.checks[event.check.check];
     note->is_starting = result->outcome == IPC_OUTCOME_STARTING;
     note->heard = true;
+    note->is_global = result->is_global != 0;
     note->is_error = result->outcome == IPC_OUTCOME_ERROR;
     note->heard_at = clock_now();
     memcpy(note->detail, result->detail, sizeof note->detail);

@@ -51,8 +51,8 @@ enum ipc_outcome {
 /* Checker to engine: the result of a check. The check is identified by name, because a reload may
  * change its index while the message is in flight. */
 struct ipc_result {
-    uint16_t type; /* IPC_CHECKER_RESULT */
-    uint16_t unused;
+    uint16_t type;      /* IPC_CHECKER_RESULT */
+    uint16_t is_global; /* not 0: the check follows a global Swarm service */
     char check[CONF_NAME_MAX + 1];
     uint32_t outcome;            /* enum ipc_outcome */
     uint32_t generation;         /* generation of the checker's configuration */

@@ -16,6 +16,8 @@ from lab.cluster import VIP
 NS_PER_MS = 1e6
 NODES = ("n1", "n2", "n3")
 STAY_SECONDS = 15
+# One more in quick succession would count as flapping.
+CUTS_IN_A_ROW = 2
 # Works even after kill -9.
 END_WITH_DEMO = ("setpriv", "--pdeathsig", "TERM")
 STARTED = time.monotonic()
@@ -148,15 +150,24 @@ def stay(cluster, outside):
     """Until somebody has seen enough."""
     page = outside.submit(web.Serve, cluster["n3"], tool=(*END_WITH_DEMO, paths.TOOL)).result()
     cluster.closers.append(page.close)
-    step(f"Until Ctrl-C, n1 loses power every {2 * STAY_SECONDS} s and comes back")
+    step(f"Until Ctrl-C, n1 keeps losing power for {STAY_SECONDS} s and coming back")
     say(f"Watch it in a browser (vipgossip serve): {page.url}")
+    say(f"Real nodes would soon report n1 as flapping. To reset their counts, n2 and n3 restart\n"
+        f"after every {CUTS_IN_A_ROW} power cuts, and the page loses its daemon for a moment.")
     while True:
+        for _ in range(CUTS_IN_A_ROW):
+            time.sleep(STAY_SECONDS)
+            cluster.net.isolate("n1")
+            cluster["n1"].kill()
+            time.sleep(STAY_SECONDS)
+            cluster.net.heal()
+            cluster.start("n1")
+            cluster.settle("n1")
         time.sleep(STAY_SECONDS)
-        cluster.net.isolate("n1")
-        cluster["n1"].kill()
-        time.sleep(STAY_SECONDS)
-        cluster.net.heal()
-        cluster.start("n1")
+        for name in ("n2", "n3"):
+            cluster[name].stop_cleanly()
+            cluster.start(name)
+            cluster.settle("n1")
 
 
 def begin(cluster):

@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: MIT
 """`vipgossip serve` on loopback, and a browser that looks at its page."""
+import contextlib
 import http.client
 import os
 import re
+import selectors
 import shutil
+import socket
 import subprocess
 import tempfile
+import threading
 import time
 
 from lab import paths, timing
@@ -59,6 +63,63 @@ class Serve:
         return self.process.wait(START_SECONDS)
 
 
+class Relay:
+    """A path to a server on loopback that can lose connections silently, as a firewall does."""
+
+    def __init__(self, port):
+        self.port = port
+        self.drops = False  # whether new connections are lost too
+        self.peers = {}  # socket to socket, or to None once the connection is lost
+        self.lock = threading.Lock()
+        self.listener = socket.create_server(("127.0.0.1", 0))
+        self.url = f"http://127.0.0.1:{self.listener.getsockname()[1]}/"
+        self.selector = selectors.DefaultSelector()
+        self.selector.register(self.listener, selectors.EVENT_READ)
+        self.is_open = True
+        self.thread = threading.Thread(target=self.run)
+        self.thread.start()
+
+    def lose_connections(self):
+        with self.lock:
+            self.peers = dict.fromkeys(self.peers)
+
+    def accept(self):
+        client, _ = self.listener.accept()
+        self.peers[client] = None
+        if self.drops:
+            return
+        server = socket.create_connection(("127.0.0.1", self.port))
+        for one, other in (client, server), (server, client):
+            self.peers[one] = other
+            self.selector.register(one, selectors.EVENT_READ)
+
+    def forward(self, source):
+        target = self.peers[source]
+        with contextlib.suppress(OSError):
+            if target and (data := source.recv(65536)):
+                target.sendall(data)
+                return
+        self.selector.unregister(source)
+        if target:
+            with contextlib.suppress(OSError):
+                target.shutdown(socket.SHUT_WR)
+
+    def run(self):
+        while self.is_open:
+            for key, _ in self.selector.select(0.1):
+                with self.lock:
+                    if key.fileobj is self.listener:
+                        self.accept()
+                    else:
+                        self.forward(key.fileobj)
+
+    def close(self):
+        self.is_open = False
+        self.thread.join()
+        for one in (self.selector, self.listener, *self.peers):
+            one.close()
+
+
 class Browser:
     """Debian's Chromium without a window."""
 
@@ -74,6 +135,9 @@ class Browser:
             options.add_argument(f"--{flag}")
         if os.geteuid() == 0:  # Chromium does not start as root otherwise
             options.add_argument("--no-sandbox")
+        # A hidden tab is slowed down as for a user, but after a second instead of five minutes.
+        options.add_experimental_option("excludeSwitches", ["disable-background-timer-throttling"])
+        options.add_argument("--enable-features=IntensiveWakeUpThrottling:grace_period_seconds/1")
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
         self.driver = webdriver.Chrome(service=Service(shutil.which("chromedriver")),
                                        options=options)
@@ -92,6 +156,22 @@ class Browser:
         timing.wait(lambda: re.search(pattern, self.text(selector)), seconds,
                     lambda: time.sleep(0.05),
                     lambda: f"{selector} says no '{pattern}':\n{self.text()}")
+
+    @contextlib.contextmanager
+    def hidden(self):
+        """Switches to another tab. Yields a function that reads the title of the hidden one."""
+        tab = self.driver.current_window_handle
+        self.driver.switch_to.new_window("tab")
+        try:
+            yield lambda: self.driver.execute_cdp_cmd(
+                "Target.getTargetInfo", {"targetId": tab})["targetInfo"]["title"]
+        finally:
+            self.driver.close()
+            self.driver.switch_to.window(tab)
+
+    def scheme(self, name):
+        self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {
+            "features": [{"name": "prefers-color-scheme", "value": name}]})
 
     def width(self, pixels):
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {

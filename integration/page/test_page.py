@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: MIT
 """The page of `vipgossip serve`, as a person meets it: in a browser, while things happen."""
+import contextlib
 import shutil
+import time
+import urllib.request
 
 import pytest
 
@@ -40,7 +43,30 @@ VERDICT = """return [facts, document.querySelector('#level').innerText,
     [...document.querySelectorAll('#verdict :is(h1, h2)')].map(one => one.textContent),
     document.title, document.querySelector('#problems code').innerText]"""
 DANGERS = "return [...vipFacts(arguments[0]).querySelectorAll('.warn')].map(one => one.textContent)"
-ROW_HEIGHT = "return document.querySelector('#vips li').offsetHeight"
+# Records the icons that the tab has while it is hidden.
+WATCH_ICON = """window.icons = [];
+new MutationObserver(() => document.hidden && icons.push(at('icon').href))
+    .observe(at('icon'), { attributes: true })"""
+# The lowest contrast of any text on the page, by WCAG's formula, and with the filter applied.
+CONTRAST = """
+const rgb = value => value.match(/[\\d.]+/g).map(Number);
+const luminance = (colour, isGrey) => {
+  const mix = ([r, g, b]) => 0.2126 * r + 0.7152 * g + 0.0722 * b;
+  const linear = c => (c <= 10 ? c / 255 / 12.92 : ((c / 255 + 0.055) / 1.055) ** 2.4);
+  return isGrey ? linear(mix(colour)) : mix(colour.map(linear));
+};
+const stack = one => (one ? [getComputedStyle(one), ...stack(one.parentElement)] : []);
+return Math.min(...[...document.querySelectorAll('body *')]
+    .filter(one => one.offsetParent && [...one.childNodes].some(node => node.data?.trim()))
+    .map(one => {
+      const styles = stack(one);
+      const paper = styles.map(style => rgb(style.backgroundColor)).find(each => each[3] !== 0);
+      const opacity = styles.reduce((product, style) => product * style.opacity, 1);
+      const ink = rgb(styles[0].color).map((c, i) => c * opacity + paper[i] * (1 - opacity));
+      const isGrey = styles.some(style => style.filter !== 'none');
+      const both = [ink, paper].map(colour => luminance(colour, isGrey) + 0.05);
+      return Math.max(...both) / Math.min(...both);
+    }))"""
 # These two borrow the page's state within one script, so that no update comes between.
 HISTORY = """const real = events;
 events = arguments[0].map(([at, kind, vip, from, to]) => ({ at, kind, vip, from, to }));
@@ -148,8 +174,8 @@ def test_colour_means_state_and_an_event_has_its_reason_apart(three, page):
     page.wait_text("#nodes", "n1\\s+dead")
     page.wait_text("#level", "^WARNING$|^CRITICAL$")
     for scheme in ("dark", "light"):
-        page.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {
-            "features": [{"name": "prefers-color-scheme", "value": scheme}]})
+        page.scheme(scheme)
+        assert page.run(CONTRAST) >= 4.5
         coloured = page.run(COLOURED)
         assert all(tone and words for tone, _, words in coloured), coloured
         signs = {(tone, shape) for tone, shape, _ in coloured if shape}
@@ -211,6 +237,97 @@ def test_without_its_server_the_page_shows_no_green_picture(three, serve, browse
     assert server.close() == 0
     browser.wait_text("#headline", "^vipgossip serve is not responding$")
     browser.wait_text("#problems", "systemctl status vipgossip-serve")
+    for scheme in ("dark", "light"):
+        browser.scheme(scheme)
+        assert browser.run(CONTRAST) >= 4.5
+
+
+@timing.sensitive()
+def test_the_title_and_the_icon_follow_the_status_in_a_hidden_tab(three, page):
+    page.run(WATCH_ICON)
+    with page.hidden() as title:
+        time.sleep(15)  # until the browser runs a repeating timer only once a minute
+        assert title().startswith("✓")
+        three["n2"].stop_cleanly()
+        three.wait_until(lambda: title().startswith("? Cannot connect"), "the title says so")
+        three.start("n2")
+        three.wait_until(lambda: title().startswith("✓"), "the title says that all is well")
+    icons = page.run("return icons")
+    lost, good = page.run("return [TABS.lost.colour, TABS.good.colour]")
+    assert lost in icons[0] and good in icons[-1]
+
+
+@timing.sensitive()
+def test_a_tab_that_the_browser_freezes_does_not_say_that_all_is_well(three, page):
+    def become(state):
+        page.driver.execute_cdp_cmd("Page.setWebLifecycleState", {"state": state})
+
+    become("frozen")
+    three.wait_until(lambda: page.driver.title.startswith("? The browser has paused"), "it says so")
+    become("active")
+    with page.hidden():
+        pass  # a frozen tab stays hidden until it is chosen again
+    three.wait_until(lambda: page.driver.title.startswith("✓"), "the title is current again")
+
+
+@pytest.mark.parametrize("outage_seconds", [0, 8])
+@timing.sensitive()
+def test_events_resume_after_connections_are_lost_silently(three, serve, browser, outage_seconds):
+    """Without an outage only the event stream is lost, as when a firewall forgets it."""
+    with contextlib.closing(web.Relay(serve(three["n2"]).port)) as relay:
+        browser.open(relay.url)
+        browser.wait_text("#events", "n1 holds web")
+        relay.drops = outage_seconds > 0
+        relay.lose_connections()
+        if relay.drops:
+            time.sleep(outage_seconds)
+            browser.wait_text("#live", "^disconnected$")
+            relay.drops = False
+        three["n1"].drain()
+        browser.wait_text("#events", "web moved from n1 to n2")
+        browser.wait_text("#live", "^live$")
+        assert browser.text("#events").count("n1 holds web") == 1
+        assert browser.complaints() == []
+
+
+@timing.sensitive()
+def test_a_quiet_event_stream_is_kept(page):
+    page.wait_text("#events", "n1 holds web")
+    page.run("window.first = stream")
+    time.sleep(page.run("return STALE_MS + POLL_MS") / 1000 + 1)
+    assert page.run("return stream === first") and page.text("#live") == "live"
+
+
+@timing.sensitive()
+def test_the_page_says_so_while_the_server_has_no_event_stream_left(three, serve, browser):
+    server = serve(three["n2"])
+    with contextlib.ExitStack() as streams:
+        for _ in range(32):
+            streams.enter_context(urllib.request.urlopen(server.url + "events", timeout=20))
+        browser.open(server.url)
+        browser.wait_text("#events", "^Events are unavailable: too many event streams[^\n]*$")
+        browser.wait_text("#headline", HELD_BY_N1)
+        assert browser.text("#live") == "events unavailable"
+    browser.wait_text("#events", "n1 holds web")
+    assert "unavailable" not in browser.text()
+
+
+@timing.sensitive()
+def test_a_priority_for_one_vip_is_shown(make_cluster, serve, browser):
+    cluster = make_cluster(2, vip={"db": {"address": ["10.77.0.101"],
+                                  "node": {"n2": {"priority": 250}}}})
+    cluster.start()
+    browser.open(serve(cluster["n1"]).url)
+    browser.wait_text("#nodes", r"(?s)\b200\s+n2.*\b150 \(db.250\)")
+
+
+@timing.sensitive()
+def test_a_setting_in_a_remedy_is_shown_as_code(make_cluster, serve, browser):
+    cluster = make_cluster(2, vip={"web": {"mode": "quorum"}})
+    cluster.start()
+    browser.open(serve(cluster["n1"]).url)
+    browser.wait_text("#problems", "a third node with witness = true, because", seconds=40)
+    assert browser.text("#problems code") == "witness = true"
 
 
 @timing.sensitive()
@@ -234,11 +351,8 @@ def test_it_fits_a_phone_names_everything_and_makes_the_address_prominent(page):
         assert page.text("#vips h3") == "10.77.0.100"
         assert page.run(FONT_SIZE, "#vips h3") > 1.3 * page.run(FONT_SIZE, "#vips .state")
     page.width(360)
-    assert page.run(ROW_HEIGHT) < 50 and "Standbys" not in page.text("#vips")
-    assert page.text("#vips .state") == "n1"
+    page.wait_text("#vips", r"(?s)held by n1.*Next\s+n2\s+Standbys\s+2")
     assert page.run(CLIPPED, "frankfurt-node-1") == page.run(CLIPPED, "n" * 63) == 0
-    page.driver.find_element("css selector", "#vips li").click()
-    page.wait_text("#vips", "Standbys")
     page.width(1200)
     assert page.run(NAMELESS) == 0
     assert page.run("return document.querySelector('[role=status] h1').innerText")

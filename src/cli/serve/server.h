@@ -21,7 +21,7 @@
 #define READ_MS_MAX    10000 /* total time that a client has to send its request */
 #define ANSWER_MS_MAX  60000 /* time that a client has to read the response */
 #define EVICT_AFTER_MS 1000  /* a slower request may lose its slot to a new client */
-#define KEEPALIVE_MS   15000
+#define KEEPALIVE_MS   2000  /* the page replaces an event stream that falls silent */
 
 struct http_client {
     struct server *server;

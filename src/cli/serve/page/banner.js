@@ -21,14 +21,19 @@ function command(words) {
   );
 }
 
+/* Problems and remedies have their settings in backticks. */
+const SETTING = /`([a-z_]+(?: = [^`]+)?)`/g;
+const prose = words =>
+  words.split(SETTING).map((part, i) => (i % 2 ? make('code', null, part) : part));
+
 /* A remedy has its commands in single quotes. */
 function remedyLine(remedy) {
-  const parts = remedy.split(/\B'([^']+)'\B/).map((part, i) => (i % 2 ? command(part) : part));
+  const parts = remedy.split(/\B'([^']+)'\B/).map((part, i) => (i % 2 ? command : prose)(part));
   return make('p', { class: 'remedy' }, make('b', null, 'Fix: '), parts);
 }
 
 const explanation = ({ cause, remedy }) => [
-  Boolean(cause) && make('p', { class: 'cause' }, cause),
+  Boolean(cause) && make('p', { class: 'cause' }, prose(cause)),
   Boolean(remedy) && remedyLine(remedy),
 ];
 
@@ -38,7 +43,7 @@ function showTab(tone, headline) {
     `data:image/svg+xml,<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 48 48'>` +
     `<rect width='48' height='48' rx='12' fill='%23${colour}'/><path d='${SIGNS[tone]}' ` +
     `fill='none' stroke='white' stroke-width='6' stroke-linecap='round'/></svg>`;
-  document.title = `${mark} ${headline} · vipgossip`;
+  document.title = `${mark} ${headline.replace(SETTING, '$1')} · vipgossip`;
   if (at('icon').getAttribute('href') !== icon) at('icon').setAttribute('href', icon);
 }
 
@@ -49,13 +54,13 @@ function showBanner(age) {
     make(
       'li',
       { class: one.level === 'warning' && 'warn' },
-      make('h2', null, one.headline),
+      make('h2', null, prose(one.headline)),
       explanation(one),
     ),
   );
   at('verdict').className = tone;
   fill(at('level'), [badge(tone, level)]);
-  text(at('headline'), first.headline);
+  fill(at('headline'), [make('span', null, prose(first.headline))]);
   fill(at('problems'), [
     explanation(first),
     more.length > 0 && folded('ul', more, PROBLEMS_SHOWN, 'more problem'),

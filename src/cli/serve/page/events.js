@@ -129,10 +129,11 @@ function eventLine({ event, vips }) {
 function showEvents(now) {
   const recent = events.filter(event => event.at > now - HOUR);
   const lines = present(merged(recent).map(eventLine)).reverse();
-  fill(
-    at('events'),
+  const none = events.length ? 'No events in the last hour.' : 'Loading …';
+  fill(at('events'), [
+    Boolean(eventsLost) && make('p', null, badge('warn', `Events are unavailable: ${eventsLost}`)),
     lines.length
       ? folded('ol', lines, EVENTS_SHOWN, 'earlier event')
-      : [make('p', { class: 'soft' }, 'No events in the last hour.')],
-  );
+      : !eventsLost && make('p', { class: 'soft' }, none),
+  ]);
 }

@@ -11,3 +11,4 @@ let heard = 0; // when that status arrived, by performance.now()
 let wall = 0; // how far the clock of the daemon's host is ahead of the browser's, in ms
 let lost = null; // { problem, remedy } while there is no current status
 let events = [];
+let eventsLost = ''; // why `events` may lack the latest ones

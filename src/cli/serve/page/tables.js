@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The present state: VIPs, nodes, broken network paths and checks. */
 const note = words => Boolean(words) && make('div', { class: 'small soft' }, words);
-const fact = (name, words) => [make('dt', null, name), make('dd', null, words)];
+const fact = (name, words) => make('div', null, make('dt', null, name), make('dd', null, words));
 const COUNT_CAPPED = 65534; /* that many connections, or more */
 
 function vipFacts(vip) {
@@ -49,7 +49,7 @@ function vipState(vip, age) {
   const { tone, words } = describe(vip);
   if (tone === 'good')
     return [
-      badge(tone, [make('span', { class: 'wordy' }, 'held by '), vip.holder]),
+      badge(tone, words),
       note([`last change ${span(vip.since_ms + age)} ago`, why(vip)].filter(Boolean).join(': ')),
     ];
   const cause = vip.verdict_reason;
@@ -68,16 +68,14 @@ function vipRow(vip, age) {
     vip.mode === 'quorum' && 'mode quorum',
     vip.group && `group ${vip.group}`,
   ]);
-  const isCalm = describe(vip).tone === 'good' && !(vip.unverified_by || []).length;
   return make(
     'li',
-    isCalm && { class: 'calm', tabindex: 0 },
+    null,
     make(
       'div',
       null,
       addressHeading(vip),
-      nameOf(vip) !== addressOf(vip) &&
-        make('div', { class: serviceOf(vip) ? 'name' : 'name narrow' }, nameOf(vip)),
+      serviceOf(vip) && make('div', { class: 'name' }, serviceOf(vip)),
       others.length > 0 &&
         make('div', { class: 'others', title: others.join(' ') }, list(others, 3)),
       note(about.join(' · ')),
@@ -97,6 +95,15 @@ function nodeNote(node, age) {
   return `${what} ${span(node.last_heard_ms + age)} ago`;
 }
 
+/* Returns "200", or "200 (web 150)" if the priority differs for a VIP, as `vipgossip status` does. */
+function priorityOf(node) {
+  if (node.witness) return 'witness';
+  const differing = Object.entries(node.effective_priority || {})
+    .filter(([, priority]) => priority !== null && priority !== node.priority)
+    .map(([vip, priority]) => `${vip}\xa0${priority}`);
+  return differing.length ? `${node.priority} (${list(differing, 3)})` : String(node.priority);
+}
+
 function nodeRow(node, age) {
   const { tone, words } = judgeNode(node);
   const isPeer = isLive(node) && !node.self;
@@ -109,7 +116,7 @@ function nodeRow(node, age) {
     held.length > 0 && list(held, 3),
     /* A node that is configured by variables is named by its address. */
     addresses.some(address => address !== node.name) && addresses.join(', '),
-    node.witness ? 'witness' : String(node.priority),
+    priorityOf(node),
     isPeer && node.rtt_us !== null && roundTrip(node.rtt_us),
     isPeer && node.loss_percent !== null && percent(node.loss_percent),
     isPeer && node.path !== 'direct' && badge('warn', node.path),

@@ -86,7 +86,8 @@ function showTimeline(now) {
   const first = Math.min(...changed.map(({ all }) => firstChange(all)));
   const start = now - (WINDOWS.find(length => first > now - 0.9 * length) || HOUR);
   const more = changed.length - TIMELINES_MAX;
-  at('lanes').hidden = !changed.length;
+  /* Without the latest events, the last holder's lane would go on. */
+  at('lanes').hidden = !changed.length || (Boolean(eventsLost) && !lost);
   fill(at('lanes'), [
     changed.slice(0, TIMELINES_MAX).map(one => lanes(one, start, now)),
     axis(start, now),

@@ -77,10 +77,11 @@ static void note_loss(struct engine *engine, const struct change *change, struct
         count_failover(engine, change, cause->reason);
 }
 
-/* Returns true if the holder has really changed, and not at an operator's request. */
+/* Returns true if the VIP has really moved, and not at an operator's request. */
 static bool note_holder(struct engine *engine, const struct change *change, struct cause *cause)
 {
     struct move *move = &engine->diagnosis.moves[change->vip];
+    const bool is_first = change->from == NODE_NONE && !move->was_held;
 
     move->was_held |= change->from != NODE_NONE || change->to != engine->core_config.self;
     flapping_prolong(&engine->diagnosis.failures.vips[change->vip].flapping, engine->now);
@@ -88,6 +89,9 @@ static bool note_holder(struct engine *engine, const struct change *change, stru
         symptoms_doubt(&engine->diagnosis.symptoms, change->vip, change->from);
     if (change->from != NODE_NONE) {
         note_loss(engine, change, cause);
+    } else if (is_first) {
+        symptoms_first_holder(&engine->diagnosis.symptoms, change->vip, change->to);
+        return false;
     } else if (move->kind == MOVE_APPARENT && change->to != NODE_NONE &&
                engine->core_config.nodes[change->to].id == move->former) {
         cause->reason = REASON_HEARD;
@@ -195,6 +199,8 @@ struct cause moves_note(struct engine *engine, const struct change *change)
         note_state(engine, change, &cause);
     if (change->type != CHANGE_HOLDER || note_holder(engine, change, &cause))
         symptoms_change(&engine->diagnosis.symptoms, change, engine->now);
+    if (change->type == CHANGE_HOLDER)
+        engine->diagnosis.moves[change->vip].was_found = cause.reason == REASON_HEARD;
     if (is_of_vip && engine_vip(engine, change->vip).reason == cause.reported)
         engine->diagnosis.causes[change->vip] = cause;
     return cause;

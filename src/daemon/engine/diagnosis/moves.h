@@ -21,6 +21,7 @@ struct move {
     bool was_held;          /* since the start, or since the address was last free */
     bool was_first;         /* this node was the first holder that it has seen in this run */
     bool is_first;          /* the VIP has not come to this node again since then */
+    bool was_found;         /* this node found the holder in place, and saw no move to it */
     uint8_t gains;          /* see struct ipc_moves */
     uint8_t yields;
     char reason[CAUSE_TEXT]; /* why the VIP last came to this node */

@@ -16,6 +16,9 @@
 #define NOT_PERMITTED     "Operation not permitted"
 #define PROCESS_NAME_TEXT 16 /* as in /proc/PID/comm */
 
+#define CONFIGURATION_DIRECTORY "/etc/vipgossip/"
+#define CANNOT_READ             "%s: vipgossipd cannot read %s: %s"
+
 /* Returns true, after reporting it, if the file is in a directory that is closed to this user. The
  * daemon may still have access. */
 static bool skip_if_invisible(const struct doctor *doctor, const char *subject, const char *path,
@@ -84,6 +87,13 @@ static void check_socket(const struct doctor *doctor, const char *subject, const
     }
 }
 
+/* Returns true for a file that `install` would copy onto itself. */
+static bool is_in_configuration_directory(const char *path)
+{
+    return strncmp(path, CONFIGURATION_DIRECTORY, strlen(CONFIGURATION_DIRECTORY)) == 0 &&
+           strchr(path + strlen(CONFIGURATION_DIRECTORY), '/') == NULL;
+}
+
 static void check_certificate(const struct doctor *doctor, const char *subject, const char *path,
                               struct doctor_line *line)
 {
@@ -93,18 +103,29 @@ static void check_certificate(const struct doctor *doctor, const char *subject, 
 
     if (path[0] == '\0' || skip_if_invisible(doctor, subject, path, line))
         return;
-    const char *why =
-        stat(path, &status) < 0 ? strerror(errno) : doctor_why_hidden(doctor, path, text);
-
-    if (why == NULL && doctor_unit_user(doctor, &user) && !file_mode_allows(&status, &user, 4))
-        why = "permission denied for user " DOCTOR_UNIT_USER;
-    if (why == NULL)
+    if (stat(path, &status) < 0) {
+        doctor_say(line, DOCTOR_FAIL, CANNOT_READ, subject, path, strerror(errno));
+        doctor_remedy(line, "%s, or correct the path",
+                      doctor->status->container ? "Mount that file into the container"
+                                                : "Create that file");
         return;
-    doctor_say(line, DOCTOR_FAIL, "%s: vipgossipd cannot read %s: %s", subject, path, why);
-    doctor_remedy(line,
-                  "Run 'install -m 640 -g " DOCTOR_UNIT_USER
-                  " %s /etc/vipgossip/', and configure that copy",
-                  path);
+    }
+    const char *hidden = doctor_why_hidden(doctor, path, text);
+
+    if (hidden == NULL && (!doctor_unit_user(doctor, &user) || file_mode_allows(&status, &user, 4)))
+        return;
+    doctor_say(line, DOCTOR_FAIL, CANNOT_READ, subject, path,
+               hidden != NULL ? hidden : "permission denied for user " DOCTOR_UNIT_USER);
+    if (!is_in_configuration_directory(path))
+        doctor_remedy(line,
+                      "Run 'install -m 640 -g " DOCTOR_UNIT_USER " %s " CONFIGURATION_DIRECTORY
+                      "', and configure that copy",
+                      path);
+    else if (hidden != NULL)
+        doctor_remedy(line, "Put the file itself there, not a link, and let user " DOCTOR_UNIT_USER
+                            " enter " CONFIGURATION_DIRECTORY);
+    else
+        doctor_remedy(line, "Run 'chgrp " DOCTOR_UNIT_USER " %s && chmod 640 %s'", path, path);
 }
 
 /* Warns if other users can read the token file. vipgossip-cloud uses such a file regardless. */

@@ -73,7 +73,6 @@ static void handle_drain(struct core *core, const struct event *event)
 {
     core->drained = event->drain.all;
     core->drained_vips = event->drain.vips;
-    preserve_drain(core, event->drain.ordered, event->drain.preserve_ns);
     start_delays(core, health_clear_failures(core, event->drain.undrained));
 }
 

@@ -70,7 +70,6 @@ static const char *on_drain(void *arg, const struct drain_request *order, int64_
     const struct lab *lab = arg;
     const char *name = order->vip;
     (void)uid;
-    MUST(order->preserve_ms <= UINT64_MAX / NS_PER_MS);
     MUST(strnlen(name, CONTROL_REQUEST_MAX) < CONTROL_REQUEST_MAX);
     return name[0] == '\0' || strcmp(name, lab->engine.conf.vips[0].name) == 0 ? NULL
                                                                                : "no such VIP";

@@ -552,9 +552,7 @@ static void news(struct world *world)
         event.type = EVENT_DRAIN;
         event.drain.all = (bits & 64U) != 0;
         event.drain.vips = input_u8(input);
-        event.drain.ordered = event.drain.all ? UINT64_MAX : event.drain.vips;
-        event.drain.undrained = ~event.drain.ordered;
-        event.drain.preserve_ns = event.drain.vips * (NS_PER_S / 16);
+        event.drain.undrained = event.drain.all ? 0 : ~event.drain.vips;
         break;
     default:
         if (!flag)

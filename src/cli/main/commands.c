@@ -153,7 +153,7 @@ const struct command command_rows[] = {
         .usage = "drain [--vip NAME] [--wait DURATION] [--json]",
         .help = "move this node's VIPs to other nodes, for maintenance;\n"
                 "the node holds a VIP only as a last resort, even after a restart.\n"
-                "Open connections stay on this node for DURATION [30s], or for keep_connections.\n"
+                "Open connections finish on this node only if keep_connections is set.\n"
                 "--wait returns when the VIPs have moved and those connections have closed.\n"
                 "DURATION is a whole number followed by ms, s, m or h",
         .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON,

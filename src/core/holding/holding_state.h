@@ -128,18 +128,17 @@ struct arbiter {
 
 /* Connections of a VIP that outlive a switchover. */
 struct preserved {
-    bool serves;             /* this host accepts packets for the VIP without holding it */
-    bool relays;             /* the last release was a switchover with a known successor */
-    bool adopts;             /* an earlier run may have left connections; no report has come yet */
-    bool is_due;             /* send the next order even if it is unchanged */
-    bool owes_list;          /* no successor at release: send the connection list later */
-    uint8_t move;            /* number of releases */
-    uint8_t successor;       /* the node that gets the connection list, or NODE_NONE */
-    uint16_t count;          /* number of connections served, or PRESERVED_UNKNOWN */
-    struct mono until;       /* when serving ends */
-    struct mono drain_until; /* a drain asked to preserve connections until then */
-    enum reason ended;       /* why `count` fell to 0 */
-    int32_t error;           /* errno; this and the next three fields are from EVENT_PRESERVED */
+    bool serves;       /* this host accepts packets for the VIP without holding it */
+    bool relays;       /* the last release was a switchover with a known successor */
+    bool adopts;       /* an earlier run may have left connections; no report has come yet */
+    bool is_due;       /* send the next order even if it is unchanged */
+    bool owes_list;    /* no successor at release: send the connection list later */
+    uint8_t move;      /* number of releases */
+    uint8_t successor; /* the node that gets the connection list, or NODE_NONE */
+    uint16_t count;    /* number of connections served, or PRESERVED_UNKNOWN */
+    struct mono until; /* when serving ends */
+    enum reason ended; /* why `count` fell to 0 */
+    int32_t error;     /* errno; this and the next three fields are from EVENT_PRESERVED */
     enum preserve_obstacle obstacle;
     uint8_t obstacle_node;
     uint16_t forwarded[NODES_MAX];

@@ -5,10 +5,6 @@
 
 /* Initialises the state, adopting any connections that a previous run has left [SPEC R73]. */
 void preserve_init(struct core *core, uint8_t vip);
-/* Preserves the connections of the just-drained VIPs (`ordered`) and their groups for `preserve_ns`
- * from now, and cancels this for VIPs that are no longer drained. A repeated drain never shortens
- * it. */
-void preserve_drain(struct core *core, uint64_t ordered, uint64_t preserve_ns);
 /* Decides what happens to the connections of a VIP that is about to be released [SPEC R70]. */
 void preserve_release(struct core *core, uint8_t vip, enum reason reason);
 /* Applies a new configuration. `nodes` has a bit for each slot that was emptied or filled. */

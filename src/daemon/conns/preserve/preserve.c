@@ -222,6 +222,9 @@ static void report_state(struct preserve_vip *state)
         .obstacle_node = state->obstacle_node,
         .needs_vip = former->needs_vip,
         .count = former->count == FORMER_UNCOUNTED ? PRESERVED_UNKNOWN : cap_count(former->count),
+        .left_behind = former->phase == FORMER_LISTING && state->order.relays != 0
+                           ? PRESERVED_UNKNOWN
+                           : cap_count(former->left_behind),
         .sequence = state->order.sequence,
         .error = state->error,
         .until_ns = former->until_ns};

@@ -40,6 +40,8 @@ static void handle_report(struct connections_link *link, const struct ipc_preser
 
     if (link->orders[vip].type == 0 || report->sequence != link->orders[vip].sequence)
         return; /* outdated: a report on the newest request will follow */
+    if (link->left_behind[vip] == PRESERVED_UNKNOWN)
+        link->left_behind[vip] = report->left_behind;
     if (report->is_preparing == 0)
         link->release_by[vip] = (struct mono){0};
     if (report->is_busy == 0)
@@ -99,6 +101,8 @@ static void queue_order(struct connections_link *link, uint8_t vip, const char *
 void connections_link_order(struct connections_link *link, const struct preserve_order *order,
                             struct connections_link_vip vip, struct mono now)
 {
+    if (order->move != link->orders[order->vip].move)
+        link->left_behind[order->vip] = order->relays ? PRESERVED_UNKNOWN : 0;
     link->orders[order->vip] =
         (struct ipc_preserve_order){.type = IPC_PRESERVE_ORDER,
                                     .vip = order->vip,
@@ -137,6 +141,11 @@ void connections_link_parcel(struct connections_link *link,
 {
     if (link->unsent == 0)
         (void)channel_send(&link->channel, parcel);
+}
+
+void connections_link_reset_left_behind(struct connections_link *link)
+{
+    memset(link->left_behind, 0, sizeof link->left_behind);
 }
 
 bool connections_link_defers_removal(struct connections_link *link, uint8_t vip)

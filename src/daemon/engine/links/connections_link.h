@@ -27,6 +27,7 @@ struct connections_link {
     union ipc_preserve_message inbox;
     struct ipc_preserve_order orders[VIPS_MAX]; /* the newest request for each VIP */
     struct mono release_by[VIPS_MAX];           /* latest time to remove the VIP; 0: no wait */
+    uint16_t left_behind[VIPS_MAX];             /* by the last plain move, or PRESERVED_UNKNOWN */
     uint32_t unsent;                            /* one bit per VIP with an unsent request */
     uint32_t deferred;                          /* one bit per VIP whose removal is waiting */
     uint32_t busy;                              /* one bit per VIP that delays the engine's exit */
@@ -51,6 +52,9 @@ void connections_link_set_interface(struct connections_link *link, uint8_t vip,
                                     const char *interface);
 void connections_link_parcel(struct connections_link *link,
                              const struct ipc_preserve_parcel *parcel);
+
+/* Forgets the counts of earlier moves, so that a drain reports only its own. */
+void connections_link_reset_left_behind(struct connections_link *link);
 
 /* Returns true if the VIP's removal must wait until connections_link_due() returns the VIP. */
 bool connections_link_defers_removal(struct connections_link *link, uint8_t vip);

@@ -8,11 +8,7 @@
 #include <unistd.h>
 
 #include "common/array.h"
-#include "common/number.h"
 #include "log/log.h"
-
-#define DRAIN_PRESERVE_MS 30000U
-#define MS_DIGITS_MAX     12U /* so that the value still fits 64 bits as nanoseconds */
 
 static const struct {
     const char *line;
@@ -24,7 +20,6 @@ static const struct {
     {CONTROL_EVENTS, REQUEST_EVENTS, false},
     {CONTROL_EVENTS_FOLLOW, REQUEST_EVENTS_FOLLOW, false},
     {CONTROL_DRAIN, REQUEST_DRAIN, true},
-    {CONTROL_DRAIN_FOR, REQUEST_DRAIN_FOR, true},
     {CONTROL_UNDRAIN, REQUEST_UNDRAIN, true},
     {CONTROL_TAKE, REQUEST_TAKE, true},
     {CONTROL_TAKE_RELEASE, REQUEST_TAKE_RELEASE, true},
@@ -66,22 +61,6 @@ enum request request_parse(const char *bytes, size_t length, char *ret_name)
         }
     }
     return REQUEST_UNKNOWN;
-}
-
-bool request_read_drain(enum request request, const char *name, struct drain_request *ret)
-{
-    uint64_t preserve_ms;
-    const size_t digits = number_scan(name, 10, &preserve_ms);
-
-    *ret = (struct drain_request){
-        .drained = request != REQUEST_UNDRAIN, .vip = name, .preserve_ms = DRAIN_PRESERVE_MS};
-    if (request != REQUEST_DRAIN_FOR)
-        return true;
-    if (digits == 0 || digits > MS_DIGITS_MAX || !matches(name, strlen(name), digits, true))
-        return false;
-    ret->preserve_ms = preserve_ms;
-    ret->vip = name + digits + (name[digits] != '\0');
-    return true;
 }
 
 #define ACCEPT_PAUSE_MS 100U /* after accept() has failed */
@@ -248,12 +227,9 @@ static void serve_drain(struct control_client *client, enum request request, con
                         struct pack *pack)
 {
     const struct control_source *source = &client->control->source;
-    struct drain_request order;
+    const struct drain_request order = {.drained = request == REQUEST_DRAIN, .vip = name};
 
-    if (request_read_drain(request, name, &order))
-        pack_result(source->drain(source->arg, &order, find_user(client)), pack);
-    else
-        pack_error(pack, "expected " CONTROL_DRAIN_FOR " MILLISECONDS [VIP]");
+    pack_result(source->drain(source->arg, &order, find_user(client)), pack);
 }
 
 static void pack_reply(struct control_client *client, enum request request, const char *name,
@@ -273,7 +249,6 @@ static void pack_reply(struct control_client *client, enum request request, cons
         source->events(source->arg, pack);
         break;
     case REQUEST_DRAIN:
-    case REQUEST_DRAIN_FOR:
     case REQUEST_UNDRAIN:
         serve_drain(client, request, name, pack);
         break;

@@ -21,7 +21,6 @@ enum request {
     REQUEST_EVENTS,
     REQUEST_EVENTS_FOLLOW,
     REQUEST_DRAIN,
-    REQUEST_DRAIN_FOR,
     REQUEST_UNDRAIN,
     REQUEST_TAKE,
     REQUEST_TAKE_RELEASE,
@@ -42,12 +41,8 @@ enum request request_parse(const char *bytes, size_t length, char *ret_name);
 
 struct drain_request {
     bool drained;
-    const char *vip;      /* empty: the whole node */
-    uint64_t preserve_ms; /* how long to preserve connections if keep_connections is not set */
+    const char *vip; /* empty: the whole node */
 };
-
-/* Parses a drain or undrain request; `ret->vip` points into `name`. Returns false if malformed. */
-bool request_read_drain(enum request request, const char *name, struct drain_request *ret);
 
 struct take_request {
     bool releases;

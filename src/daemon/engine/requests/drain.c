@@ -5,15 +5,12 @@
  */
 #include "state.h"
 
-static void feed_core(struct engine *engine, uint64_t ordered, uint64_t undrained,
-                      uint64_t preserve_ms)
+static void feed_core(struct engine *engine, uint64_t undrained)
 {
     struct event event = {.type = EVENT_DRAIN,
                           .drain = {.all = engine->requests.drain.node,
                                     .vips = engine->requests.drain.vips,
-                                    .ordered = ordered,
-                                    .undrained = undrained,
-                                    .preserve_ns = preserve_ms * NS_PER_MS}};
+                                    .undrained = undrained}};
 
     step_feed(engine, &event);
 }
@@ -29,7 +26,7 @@ void drain_begin(struct engine *engine, const struct ipc_setup *setup)
 void drain_start(struct engine *engine)
 {
     if (engine->requests.drain.node || engine->requests.drain.vips != 0)
-        feed_core(engine, 0, 0, 0);
+        feed_core(engine, 0);
 }
 
 void drain_reconfigure(struct engine *engine, uint32_t replaced)
@@ -84,6 +81,7 @@ const char *drain_set(void *arg, const struct drain_request *request, int64_t ui
         (vip < 0 || (engine->requests.drain.vips >> vip & 1) == 0)) {
         engine->requests.drain.since = clock_wall_ms();
         engine->requests.drain.by = uid;
+        connections_link_reset_left_behind(&engine->links.connections);
     }
     set_drained(engine, drained, vip);
     event_log_drain(engine, drained, vip >= 0 ? name : NULL, uid);
@@ -92,7 +90,7 @@ const char *drain_set(void *arg, const struct drain_request *request, int64_t ui
     if (engine->running) {
         const uint64_t named = vip < 0 ? UINT64_MAX : UINT64_C(1) << vip;
 
-        feed_core(engine, drained ? named : 0, drained ? 0 : named, request->preserve_ms);
+        feed_core(engine, drained ? 0 : named);
     }
     return NULL;
 }

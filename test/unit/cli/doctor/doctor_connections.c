@@ -108,7 +108,8 @@ static void test_without_keep_connections_a_host_need_not_keep_them(void **state
     lay(patient, "/proc/net/ip_vs", "IP\nProt\n  ->\nTCP  0A000064:0050 rr \n");
     answer(patient, "{\"vips\": [{\"kept_connections\": {\"configured\": false, \"error\": \"No\", "
                     "\"obstacles\": {\"two\": \"refused\"}}}]}");
-    expect(patient, doctor_connections, DOCTOR_OK, "a planned move resets connections", "0s");
+    expect(patient, doctor_connections, DOCTOR_OK, "a planned move resets connections",
+           "privileged container");
 }
 
 #define KEEPING(name) cmocka_unit_test_setup_teardown(name, set_up, patient_tear_down)

@@ -37,7 +37,7 @@ static void report(struct core *core, bool passed, unsigned times)
 
 static void drain(struct core *core)
 {
-    step(core, 1000, (struct event){.type = EVENT_DRAIN, .drain = {.all = true, .ordered = 1}});
+    step(core, 1000, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}});
 }
 
 static void undrain(struct core *core, uint64_t vips)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Without keep_connections a move is plain, unless a drain asks for more [SPEC R70, C8].
+ * Without keep_connections every move is plain [SPEC R70, C8].
  */
 #include "core_kept_support.h"
 
@@ -12,11 +12,9 @@ static struct core *default_holder(bool tickle)
     return holder_with(config);
 }
 
-static void drain_for(struct core *core, uint64_t preserve_ns)
+static void drain(struct core *core)
 {
-    step(core, 0,
-         (struct event){.type = EVENT_DRAIN,
-                        .drain = {.all = true, .ordered = UINT64_MAX, .preserve_ns = preserve_ns}});
+    step(core, 0, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}});
 }
 
 static void assert_relayed_move(const struct core *core)
@@ -37,7 +35,6 @@ static void test_by_default_preemption_and_a_stop_only_relay(void **unused)
 
     core = default_holder(false);
     hear_peer(core, 1, VIP_STANDBY, 0);
-    drain_for(core, 30 * NS_PER_S);
     step(core, 0, (struct event){.type = EVENT_STOP});
     assert_relayed_move(core);
     assert_true(release_order().is_last);
@@ -54,61 +51,35 @@ static void test_by_default_only_tickle_resets_idle_clients_of_a_plain_move(void
     free(core);
 }
 
-static void test_a_drain_keeps_for_its_time_and_another_may_only_extend_it(void **unused)
+static void test_by_default_a_drain_only_relays(void **unused)
 {
     (void)unused;
     struct core *core = default_holder(false);
-    drain_for(core, 30 * NS_PER_S);
-    const uint64_t end_ns = core->now.ns + 30 * NS_PER_S;
-    after_move(core);
-    assert_int_equal(core->now.ns + seen(core).preserved_ns, end_ns);
-    drain_for(core, NS_PER_S);
-    assert_int_equal(core->now.ns + seen(core).preserved_ns, end_ns);
-    drain_for(core, 60 * NS_PER_S);
-    assert_int_equal(ordered().until.ns, core->now.ns + 60 * NS_PER_S);
-    drain_for(core, 2 * KEEP_NS);
-    assert_int_equal(seen(core).preserved_ns, KEEP_NS);
+    drain(core);
+    hear_peer(core, 1, VIP_CLAIMING, 0);
+    assert_relayed_move(core);
     free(core);
 }
 
-static void test_a_drain_that_is_over_undone_or_stored_keeps_nothing(void **unused)
-{
-    static const struct event later[] = {
-        {.type = EVENT_DRAIN, .drain = {.all = true}},
-        {.type = EVENT_DRAIN, .drain = {.all = true, .ordered = 1, .preserve_ns = 0}},
-        {.type = EVENT_DRAIN, .drain = {.vips = 3, .ordered = 2, .preserve_ns = KEEP_NS}},
-    };
-    (void)unused;
-    for (size_t i = 0; i < sizeof later / sizeof later[0]; i++) {
-        struct core *core = default_holder(false);
-        drain_for(core, 30 * NS_PER_S);
-        step(core, 0, (struct event){.type = EVENT_DRAIN});
-        step(core, 0, later[i]);
-        hear_peer(core, 1, VIP_CLAIMING, 0);
-        assert_relayed_move(core);
-        free(core);
-    }
-}
-
-static void test_a_stop_ends_what_a_drain_keeps(void **unused)
-{
-    (void)unused;
-    struct core *core = default_holder(false);
-    drain_for(core, 30 * NS_PER_S);
-    after_move(core);
-    step(core, 0, (struct event){.type = EVENT_STOP});
-    assert_serving_ended(core, REASON_STOPPING);
-    free(core);
-}
-
-static void test_a_drain_does_not_change_a_time_that_is_set(void **unused)
+static void test_a_drain_keeps_connections_for_the_time_that_is_set(void **unused)
 {
     (void)unused;
     struct core *core = holder_with(keeping(5 * NS_PER_S, false));
-    drain_for(core, NS_PER_S);
+    drain(core);
     after_move(core);
-    drain_for(core, 60 * NS_PER_S);
     assert_in_range(seen(core).preserved_ns, 5 * NS_PER_S - NS_PER_MS, 5 * NS_PER_S);
+    free(core);
+}
+
+static void test_a_reload_that_removes_the_setting_ends_the_serving(void **unused)
+{
+    (void)unused;
+    struct core *core = after_move(holder());
+    struct core_config config = core->config;
+    config.vips[0].preserve_only_on_drain = true;
+    core_reconfigure(core, &config, &(struct core_reload){0});
+    tick(core, 0);
+    assert_serving_ended(core, REASON_PRESERVED_EXPIRED);
     free(core);
 }
 
@@ -128,10 +99,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_by_default_preemption_and_a_stop_only_relay),
         cmocka_unit_test(test_by_default_only_tickle_resets_idle_clients_of_a_plain_move),
-        cmocka_unit_test(test_a_drain_keeps_for_its_time_and_another_may_only_extend_it),
-        cmocka_unit_test(test_a_drain_that_is_over_undone_or_stored_keeps_nothing),
-        cmocka_unit_test(test_a_stop_ends_what_a_drain_keeps),
-        cmocka_unit_test(test_a_drain_does_not_change_a_time_that_is_set),
+        cmocka_unit_test(test_by_default_a_drain_only_relays),
+        cmocka_unit_test(test_a_drain_keeps_connections_for_the_time_that_is_set),
+        cmocka_unit_test(test_a_reload_that_removes_the_setting_ends_the_serving),
         cmocka_unit_test(test_a_service_that_needs_the_vip_ends_the_serving_at_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

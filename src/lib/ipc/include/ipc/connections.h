@@ -53,11 +53,12 @@ struct ipc_preserve_report {
     uint8_t obstacle;     /* why connections are not preserved (enum preserve_obstacle) */
     uint8_t obstacle_node;
     uint8_t needs_vip; /* stopped serving: a service opened a new socket on the VIP */
-    uint8_t unused[5];
-    uint16_t count;                /* connections that this host serves, or PRESERVED_UNKNOWN */
-    uint32_t sequence;             /* sequence number of the newest order */
-    int32_t error;                 /* -errno if this host cannot preserve connections, else 0 */
-    uint64_t until_ns;             /* when `serves` ends */
+    uint8_t unused[3];
+    uint16_t left_behind; /* connections that a plain move left open, or PRESERVED_UNKNOWN */
+    uint16_t count;       /* connections that this host serves, or PRESERVED_UNKNOWN */
+    uint32_t sequence;    /* sequence number of the newest order */
+    int32_t error;        /* -errno if this host cannot preserve connections, else 0 */
+    uint64_t until_ns;    /* when `serves` ends */
     uint16_t forwarded[NODES_MAX]; /* connections forwarded to each node */
 };
 

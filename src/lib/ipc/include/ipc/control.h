@@ -11,8 +11,6 @@
  *   events follow        the same, then each new event until the client closes
  *   drain [VIP]          an empty map; "drain" in the status shows whether it is saved
  *   undrain [VIP]        likewise
- *   drain-for MS [VIP]   like drain, but preserves connections for MS milliseconds instead of 30 s,
- *                        where keep_connections is not set
  *   take [VIP]           {"vips": [NAME, ...]}, the VIPs that this node has now taken
  *   take-release [VIP]   likewise, those that it has released
  *   reload               {"number": N}; "reload" in the status has the result once it reaches N
@@ -34,7 +32,6 @@
 #define CONTROL_EVENTS_FOLLOW "events follow"
 
 #define CONTROL_DRAIN        "drain"
-#define CONTROL_DRAIN_FOR    "drain-for"
 #define CONTROL_UNDRAIN      "undrain"
 #define CONTROL_TAKE         "take"
 #define CONTROL_TAKE_RELEASE "take-release"

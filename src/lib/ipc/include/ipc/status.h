@@ -58,7 +58,7 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 #define STATUS_kept(X) \
     X(NUMBER, here) X(FLAG, counting) X(NUMBER, ends_ms) X(MAP, elsewhere) X(FLAG, capped) \
     X(TEXT, error) X(NUMBER, error_number) X(LIST, not_with) X(MAP, obstacles) \
-    X(TRUTH, configured)
+    X(TRUTH, configured) X(NUMBER, left_behind)
 
 #define STATUS_tenant(X) \
     X(NAME, node) X(NAME, service) X(FLAG, ready) X(FLAG, starting) X(FLAG, competes) \

@@ -198,8 +198,6 @@ static void test_an_order_to_drain_reaches_the_source_or_is_answered_with_its_re
         const char *refusal;
     } cases[] = {{"drain\n", "", true, NULL},
                  {"drain web\n", "web", true, NULL},
-                 {"drain-for 5000 web\n", "web", true, NULL},
-                 {"drain-for soon\n", NULL, false, "MILLISECONDS"},
                  {"undrain\n", "", false, NULL},
                  {"undrain web\n", "web", false, NULL},
                  {"drain unknown\n", NULL, false, "there is none"}};

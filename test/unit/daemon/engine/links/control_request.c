@@ -77,31 +77,11 @@ static void test_a_nul_is_no_end_of_a_line(void **state)
     assert_int_equal(request_parse("status\0", 7, name), REQUEST_PARTIAL);
 }
 
-static void test_a_drain_keeps_connections_for_its_time_or_for_30_s(void **state)
-{
-    static const char *const malformed[] = {"", "web", "-1", "5s", "5 ", " 5", "1000000000000"};
-    struct drain_request order;
-
-    (void)state;
-    assert_true(request_read_drain(REQUEST_DRAIN, "5 web", &order));
-    assert_true(order.drained && order.preserve_ms == 30000);
-    assert_string_equal(order.vip, "5 web");
-    assert_true(request_read_drain(REQUEST_DRAIN_FOR, "5 web", &order));
-    assert_true(order.drained && order.preserve_ms == 5);
-    assert_string_equal(order.vip, "web");
-    assert_true(request_read_drain(REQUEST_DRAIN_FOR, "0", &order));
-    assert_true(order.preserve_ms == 0 && order.vip[0] == '\0');
-    for (size_t i = 0; i < sizeof malformed / sizeof malformed[0]; i++) {
-        assert_false(request_read_drain(REQUEST_DRAIN_FOR, malformed[i], &order));
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_line_is_the_request_it_spells),
         cmocka_unit_test(test_a_line_longer_than_the_bound_is_refused),
-        cmocka_unit_test(test_a_drain_keeps_connections_for_its_time_or_for_30_s),
         cmocka_unit_test(test_a_nul_is_no_end_of_a_line),
     };
 

@@ -2,6 +2,7 @@
 #include "keyfile.h"
 
 #include "text/textfile.h"
+#include "text/utf8.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -14,9 +15,8 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#define KEY_LENGTH      (CONF_KEY_TEXT - 1)
-#define PUNCTUATION     " \t\r,\"'"
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+#define KEY_LENGTH  (CONF_KEY_TEXT - 1)
+#define PUNCTUATION " \t\r,\"'"
 
 static size_t length_of_prefix(const char *text, const char *prefix)
 {
@@ -62,7 +62,7 @@ static void cut(char *begin, const char *end)
 static void cut_key(struct keytext *keytext, int index)
 {
     char *key = keytext->text + keytext->offsets[index];
-    char *first = keytext->text + length_of_prefix(keytext->text, BYTE_ORDER_MARK);
+    char *first = keytext->text + utf8_bom_length(keytext->text);
     char *line = key;
 
     cut(key, key + KEY_LENGTH + length_of_prefix(key + KEY_LENGTH, KEYTEXT_MARK));
@@ -97,7 +97,7 @@ bool keytext_insert(const struct keytext *before, const uint8_t key[static KEY_B
         length = snprintf(ret->text, sizeof(ret->text), "%s%s%s" KEYTEXT_MARK "\n", old.text,
                           old.text[strlen(old.text) - 1] == '\n' ? "" : "\n", word);
     } else if (place == KEYTEXT_FIRST) {
-        const int mark = (int)length_of_prefix(old.text, BYTE_ORDER_MARK);
+        const int mark = (int)utf8_bom_length(old.text);
 
         length = snprintf(ret->text, sizeof(ret->text), "%.*s%s" KEYTEXT_MARK "\n%s", mark,
                           old.text, word, old.text + mark);

@@ -61,6 +61,7 @@
 #include "parse/webhook.h"
 
 #include "text/textfile.h"
+#include "text/utf8.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -111,7 +112,6 @@ static int check_source(const struct conf_place *place, int fd)
 static int parse_bytes(struct conf_draft *draft, const struct conf_place *place, char *bytes,
                        size_t length)
 {
-    static const char mark[] = "\xef\xbb\xbf"; /* U+FEFF, the byte order mark */
     if (length > FILE_BYTES_MAX)
         return conf_fail(place, "too large; the limit is %d bytes", FILE_BYTES_MAX);
     if (length == 0)
@@ -119,10 +119,8 @@ static int parse_bytes(struct conf_draft *draft, const struct conf_place *place,
     bytes[length] = '\0';
     if (conf_is_utf16(bytes, length))
         return conf_fail(place, CONF_UTF16_TEXT);
-    if (strncmp(bytes, mark, strlen(mark)) == 0) {
-        bytes += strlen(mark);
-        length -= strlen(mark);
-    }
+    length -= utf8_bom_length(bytes);
+    bytes += utf8_bom_length(bytes);
     /* With bare CR line endings, the first comment would extend to the end of the file. */
     if (memchr(bytes, '\n', length) == NULL)
         for (size_t i = 0; i < length; i++)

@@ -40,6 +40,14 @@ size_t utf8_decode(const char *text, uint32_t *ret)
     return length;
 }
 
+size_t utf8_bom_length(const char *text)
+{
+    uint32_t code;
+    const size_t length = utf8_decode(text, &code);
+
+    return code == 0xfeff ? length : 0;
+}
+
 static bool is_control(uint32_t code)
 {
     return code < 0x20 || (code >= 0x7f && code < 0xa0) || (code >= 0x2028 && code <= 0x202e) ||

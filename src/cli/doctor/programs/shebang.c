@@ -3,13 +3,13 @@
 
 #include "common/array.h"
 #include "text/textfile.h"
+#include "text/utf8.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
-#define BLANKS          " \t\r"
+#define BLANKS " \t\r"
 
 static const char *next_line(const char *text)
 {
@@ -22,9 +22,7 @@ static bool find_misplaced(const char *text, struct shebang *ret)
 {
     unsigned line = 1;
 
-    if (strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
-        text += strlen(BYTE_ORDER_MARK);
-    for (; *text != '\0'; text = next_line(text), line++) {
+    for (text += utf8_bom_length(text); *text != '\0'; text = next_line(text), line++) {
         text += strspn(text, BLANKS);
         if (*text != '#' && *text != '\n')
             return false;

@@ -7,6 +7,7 @@
 #include "conf/key.h"
 #include "text/buffer.h"
 #include "text/textfile.h"
+#include "text/utf8.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -249,13 +250,11 @@ int conf_keys_read_text(const struct conf_place *place, const char *text, struct
 const char *conf_key_next(const char *text, size_t *ret_length, int *line)
 {
     static const char around[] = " \t\r\n,\"'#";
-    static const char mark[] = "\xef\xbb\xbf"; /* U+FEFF, a byte order mark */
     size_t passed = 1;
     while (*text != '\0' && passed > 0) {
-        passed = strncmp(text, mark, strlen(mark)) == 0 ? strlen(mark)
-                 : *text == '#'                         ? strcspn(text, "\n")
-                 : strchr(around, *text) != NULL        ? 1
-                                                        : 0;
+        passed = *text == '#'                    ? strcspn(text, "\n")
+                 : strchr(around, *text) != NULL ? 1
+                                                 : utf8_bom_length(text);
         *line += *text == '\n' ? 1 : 0;
         text += passed;
     }

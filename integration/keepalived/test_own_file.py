@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: MIT
-"""Without a file name, import converts the file that the running keepalived reads, and `migrate
-prepare` stops no keepalived whose addresses vipgossip lacks."""
+"""Without a file name, import converts the file that the running keepalived reads, or asks for
+it. `migrate prepare` stops no keepalived that vipgossip could not replace."""
 import re
 
 import pytest
 
-from lab import server_host, switch_hosts
+from lab import import_advice, server_host, switch_hosts
 from lab.switch_hosts import CONF, INSTANCE, PREPARE, VIP
 
 pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
@@ -14,6 +14,7 @@ LOCAL = f"/usr/local{CONF}"
 OTHER = "10.77.0.199"
 STALE = INSTANCE.format(priority=9, vip=OTHER, more="").replace("id 51", "id 52")
 IMPORT = "vipgossip import"
+RESULT = import_advice.CONF
 START = "systemctl enable --now keepalived nginx"
 
 
@@ -71,21 +72,107 @@ def test_the_options_of_the_unit_count_before_another_keepalived(make_hosts):
     assert "still serves" in host.shell(PREPARE)
 
 
-def test_a_file_that_cannot_be_found_is_replaced_only_by_one_of_its_name(make_hosts):
+DAEMON = "Type=forking\nPIDFile=/run/keepalived.pid\nWorkingDirectory=/etc/keepalived"
+LAN = "/etc/keepalived/lan.conf"
+OTHER_DAEMON = "systemd-run -u other -p Type=notify keepalived -n -p /run/a.pid -r /run/b.pid"
+
+
+def start_with_ids(make_hosts):
+    """Returns a host with a stale default file. LAN has the right priority only with `-i lan`."""
+    hosts = make_hosts(1)
+    hosts.start(command=START)
+    text = hosts.master.path(CONF).read_text()
+    hosts.put(LAN, text.replace("priority 150", "@lan priority 150\n@^lan priority 77"))
+    hosts.put(CONF, STALE)
+    return hosts.master
+
+
+def assert_converted(host, operand=""):
+    said = host.shell(f"{IMPORT} {operand}", (0, 1))
+    assert re.findall(r'^vip "(.*)"', said, re.M) == [VIP], said
+    assert re.findall(r"priority = (\d+)", said) == ["150"] and "/proc/" not in said, said
+    return said
+
+
+def assert_asks(host, operand=""):
+    said = host.shell(f"{IMPORT} {operand}", (2,))
+    assert "vipgossip import FILE" in said and "/proc/" not in said, said
+
+
+def test_the_units_file_is_found_however_the_unit_starts_keepalived(make_hosts):
+    host = start_with_ids(make_hosts)
+    host.put("/opt/keepalived", f"#!/bin/sh\n/usr/sbin/keepalived -nf {LAN} -i lan\n", 0o755)
+    host.shell(OTHER_DAEMON)
+    for command, settings in (
+            (f"/usr/sbin/keepalived --dont-f --use={LAN} --config-i lan", ""),
+            (f"/usr/sbin/keepalived -nDf{LAN} -Dilan", "Slice=ha.slice"),
+            (f"/usr/sbin/keepalived -nf {LAN} -i lan", "PrivateTmp=yes\nProtectSystem=full"),
+            ("/opt/keepalived", "Type=simple\nExecStartPost=/bin/sleep 1")):
+        host.shell("systemctl stop keepalived")
+        restart_with(host, command, settings)
+        assert_converted(host)
+
+
+def test_a_relative_path_leads_to_the_real_directory(make_hosts):
+    host = start_with_ids(make_hosts)
+    host.shell(f"sed -i '/interface/a notify ${{_PWD}}/role' {LAN}")
+    restart_with(host, "/usr/sbin/keepalived -nf lan.conf -i lan",
+                 "WorkingDirectory=/etc/keepalived\nPrivateTmp=yes")
+    assert '"/etc/keepalived/role"' in assert_converted(host)
+
+
+def test_import_asks_in_doubt_and_the_named_file_keeps_its_id(make_hosts):
+    host = start_with_ids(make_hosts)
+    restart_with(host, "/usr/sbin/keepalived -f lan.conf -i lan", DAEMON)
+    assert_asks(host)
+    assert_converted(host, LAN)
+    host.shell(f"systemctl stop keepalived; systemd-run -p Type=notify keepalived -nf {LAN} -i lan")
+    assert_asks(host)
+    assert_converted(host, LAN)
+    host.shell(f"mv {CONF} /opt/other.conf")
+    assert_converted(host)
+    host.shell(f"{OTHER_DAEMON} -f /opt/other.conf")
+    assert_asks(host)
+    assert_converted(host, LAN)
+
+
+def test_the_files_of_a_container_are_not_confused_with_those_of_the_host(make_hosts):
+    host = start_with_ids(make_hosts)
+    host.shell(f"mkdir -p /opt/box/parts /etc/keepalived/parts && cp {LAN} /opt/box/parts")
+    for path in "/opt/box/keepalived.conf", CONF:
+        host.put(path, "include /etc/keepalived/parts/*.conf\n")
+    host.put("/etc/keepalived/parts/old.conf", STALE)
+    restart_with(host, "/usr/sbin/keepalived -n -i lan", "BindPaths=/opt/box:/etc/keepalived")
+    assert_asks(host)
+    assert_converted(host, "/opt/box/keepalived.conf")
+    restart_with(host, "/usr/sbin/keepalived -n -i lan",
+                 "BindPaths=/opt/box/parts:/etc/keepalived/parts")
+    assert_asks(host)
+    host.shell("rm /etc/keepalived/parts/old.conf")
+    assert_asks(host, CONF)
+
+
+def test_the_process_of_another_user_counts_for_nothing(make_hosts):
     hosts = make_hosts(1)
     host = hosts.master
     hosts.start(command=START)
-    daemon = "Type=forking\nPIDFile=/run/keepalived.pid\nWorkingDirectory=/etc/keepalived"
-    restart_with(host, "/usr/sbin/keepalived -f keepalived.conf", daemon)
-    vips, said = convert(host)
-    assert vips == [VIP] and "relative path" in said, said
-    host.shell(f"cp {CONF} /etc/keepalived/lan.conf")
-    restart_with(host, "/usr/sbin/keepalived -f lan.conf", daemon)
-    assert "vipgossip import FILE" in host.shell(IMPORT, (2,))
+    host.put("/opt/own.conf", STALE.replace(OTHER, f"{OTHER}\n{VIP}"))
+    host.shell("systemctl stop keepalived && cp /bin/sh /opt/keepalived && systemd-run --uid nobody"
+               " -p Type=exec /opt/keepalived -c 'sleep infinity; :' x -V -f /opt/own.conf")
+    assert_converted(host)
+    assert "vipgossipd is running" in host.shell(PREPARE)
 
 
 def list_files(host):
     return host.shell(f"find {server_host.UNITS} /etc/vipgossip -printf '%p %T@\\n' | sort")
+
+
+def assert_refused(host, words):
+    before = list_files(host)
+    said = host.shell(PREPARE, (1,))
+    assert words in said and list_files(host) == before, said
+    assert host.runs("keepalived") and not host.runs("vipgossipd")
+    return said
 
 
 def test_prepare_refuses_a_configuration_for_other_addresses_and_its_remedy_works(make_hosts):
@@ -94,10 +181,8 @@ def test_prepare_refuses_a_configuration_for_other_addresses_and_its_remedy_work
     hosts.put(LOCAL, STALE)
     for host in hosts.all:
         host.shell(f"{IMPORT} {LOCAL} >/etc/vipgossip/vipgossip.conf", (0, 1))
-        before = list_files(host)
-        said = host.shell(PREPARE, (1,))
-        assert f"reads {CONF}" in said and list_files(host) == before, said
-        assert host.runs("keepalived") and not host.runs("vipgossipd") and hosts.server() == "n1"
+        said = assert_refused(host, f"reads {CONF}")
+        assert hosts.server() == "n1"
         host.shell(re.search(r"run '(vipgossip import.*?)'", said)[1], (0, 1))
     hosts.migrate()
     hosts.master.shell("vipgossip drain")
@@ -113,3 +198,78 @@ def test_prepare_accepts_a_keepalived_that_may_have_a_vip_or_has_no_address(make
     hosts.start(command=START)
     hosts.master.shell(f"sed -i '{edit}' {CONF}")
     assert "vipgossipd is running" in hosts.master.shell(PREPARE)
+
+
+@pytest.mark.parametrize("old, new", ((VIP, OTHER), ("fd77::100", "fd77::199")))
+def test_prepare_refuses_an_edit_that_keepalived_has_not_loaded(make_hosts, old, new):
+    hosts = make_hosts()
+    hosts.start(command=START)
+    hosts.each(f"sed -i s/{VIP}/{old}/ {CONF} && systemctl restart keepalived")
+    hosts.cluster.wait_until(lambda: old in hosts.master.shell("ip address"), "n1 is master")
+    for host in hosts.backup, hosts.master:
+        host.shell(f"sed -i s/{old}/{new}/ {CONF} && {IMPORT} >{RESULT}", (0, 1))
+        assert_refused(host, "no host answers")
+        host.shell(f"sed -i s/{new}/{old}/ {CONF} && {IMPORT} >{RESULT}", (0, 1))
+        host.shell(PREPARE)
+
+
+def test_prepare_accepts_a_floating_address_for_which_nobody_answers(make_hosts):
+    hosts = make_hosts()
+    hosts.start(command=START)
+    hosts.each(f"sed -i s/{VIP}/203.0.113.9/ {CONF} && systemctl reload keepalived")
+    hosts.master.shell("systemctl stop keepalived")
+    hosts.backup.shell(f"sed -i 's/^vrrp_instance/global_defs {{\\nvrrp_startup_delay 60\\n}}\\n&/' "
+                       f"{CONF} && systemctl restart keepalived && {IMPORT} >{RESULT}", (0, 1))
+    assert "vipgossipd is running" in hosts.backup.shell(PREPARE)
+
+
+def test_prepare_waits_for_a_keepalived_that_has_just_started(make_hosts):
+    hosts = make_hosts(1)
+    hosts.start(command=START)
+    assert "still serves" in hosts.master.shell(f"systemctl restart keepalived && {PREPARE}")
+
+
+def test_prepare_refuses_a_keepalived_that_keeps_its_addresses(make_hosts):
+    hosts = make_hosts()
+    hosts.put("/etc/default/keepalived", 'DAEMON_ARGS="-DV"\n')
+    hosts.start(command=START)
+    for host in hosts.backup, hosts.master:
+        assert_refused(host, "--dont-release-vrrp")
+        host.shell(": >/etc/default/keepalived && systemctl restart keepalived")
+    hosts.migrate()
+    hosts.master.shell("vipgossip drain")
+    hosts.wait_served("n2")
+
+
+def test_prepare_refuses_another_network_namespace_and_its_remedy_works(make_hosts):
+    hosts = make_hosts(1)
+    host = hosts.master
+    hosts.start(command=START)
+    host.shell("ip netns add lb && ip -n lb link add eth0 type veth peer name other && "
+               "ip -n lb address add 10.77.0.1/16 dev eth0 && "
+               "for link in lo eth0 other; do ip -n lb link set $link up; done")
+    restart_with(host, "/usr/sbin/keepalived -n --namespace lb")
+    said = assert_refused(host, "another network namespace")
+    name = host.shell(re.search(r"Run '(.*?)'", said)[1]).strip()
+    setting = re.search(r"NetworkNamespacePath=\S+", said)[0].replace("NAME", name)
+    host.put(f"{server_host.UNITS}/vipgossipd.service.d/lb.conf", f"[Service]\n{setting}\n")
+    host.shell(f"systemctl daemon-reload && {PREPARE}")
+    host.shell("systemctl stop keepalived")
+    hosts.cluster.wait_until(lambda: VIP in host.shell("ip -n lb address"), "vipgossipd has the VIP")
+
+
+@pytest.mark.parametrize("command", ("/etc/keepalived/check", "sh /etc/keepalived/check"))
+def test_prepare_refuses_a_check_that_only_stops_keepalived(make_hosts, command):
+    hosts = make_hosts()
+    stop = "systemctl stop keepalived"
+    hosts.put("/etc/keepalived/check", f"#!/bin/sh\npidof nginx || {stop}\n", 0o755)
+    hosts.start(command=START)
+    for host in hosts.all:
+        text = host.path(CONF).read_text().replace("interface", "track_script {\nweb\n}\ninterface")
+        host.put(CONF, f'vrrp_script web {{\nscript "{command}"\n}}\n{text}')
+        import_advice.convert(host)
+        remedy = re.search(r"as in: (.*)", assert_refused(host, "/etc/keepalived/check:2"))[1]
+        host.put("/etc/keepalived/check", f"#!/bin/sh\npidof nginx || {remedy}\n", 0o755)
+    hosts.migrate()
+    hosts.master.shell("systemctl stop nginx")
+    hosts.wait_served("n2")

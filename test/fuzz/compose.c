@@ -49,7 +49,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     MUST(document.error == NULL || document.roots == NULL);
     MUST(count_nodes(document.roots, 0) <= DOCUMENT_NODES_MAX);
     MUST(strlen(container_strip_comments(&arena, text)) == strlen(text));
-    if (container_read_file(&all, source_clean(&arena, text), text) == NULL) {
+    container_read_file(&all, source_clean(&arena, text));
+    if (note_find_refusal(&notes) == NULL) {
         struct container_hosts hosts;
 
         container_hosts_find(&all, false, &hosts);

@@ -14,6 +14,8 @@ add_test(NAME tool_import
 set_tests_properties(tool_import PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 add_test(NAME tool_import_advice
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_advice.py ${CMAKE_BINARY_DIR})
+add_test(NAME tool_import_limits
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_limits.py ${CMAKE_BINARY_DIR})
 add_test(NAME tool_import_timers
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_timers.py ${CMAKE_BINARY_DIR})
 if(TARGET PkgConfig::YAML)

@@ -141,10 +141,10 @@ class Hosts(unittest.TestCase):
             self.assertEqual(len(sections(done, "vip")), 2)
             self.assertNotIn("cannot fail over", done.stderr)
 
-    def test_containers_beyond_the_limit_are_reported(self):
+    def test_containers_beyond_the_limit_are_refused(self):
         for count in (128, 129):
             done = run(services(*[{"VIRTUAL_IPS": f"10.1.0.{i + 1}"} for i in range(count)]))
-            self.assertEqual("first 128 containers" in done.stderr, count == 129)
+            self.assertEqual("more than 128 containers" in done.stderr, count == 129)
 
 
 class Commands(unittest.TestCase):
@@ -183,7 +183,6 @@ class Unresolved(unittest.TestCase):
                 (service(VIP, "KEEPALIVED_PRIORITY: 1${RANK:?}"), "${RANK:?}"),
                 (service(VIP, "KEEPALIVED_CHECK_PORT: ${PORT}"), "${PORT}"),
                 (service(VIP + ",10.1.0.1${LAST}"), "${LAST}"),
-                (service(VIP, "KEEPALIVED_UNICAST_PEERS: " + "10.1.0.1 " * 1000), "8 KiB"),
                 (service(VIP, more="env_file: [a.env, {path: b.env}]"), "env_file b.env"),
                 (service(VIP, more="extends: {file: base.yml, service: a}"), "extends base.yml"),
                 (service(VIP, more="volumes: [./a:/container/environment/a]"), "/environment"),
@@ -218,6 +217,7 @@ class Limits(unittest.TestCase):
                 (lambda n: "a: " + "[" * n + "]" * n, 63, "64 levels"),
                 (lambda n: chain(n, 1), 62, "64 levels"),
                 (lambda n: f"a: [{'x,' * n}]", 99995, "100,000 items"),
+                (lambda n: "KEEPALIVED_UNICAST_PEERS: " + "10.1.0.1 " * n, 910, "8 KiB"),
                 (lambda n: chain(n, 10), 4, "100,000 items"),
                 (lambda n: f"a: &a {'x' * 100000}\nb: [{'*a,' * n}]", 40, "4 MiB"),
                 (lambda n: "".join(f"KEEPALIVED_{i}: 1\n" for i in range(n)), 4095, "4,096")):

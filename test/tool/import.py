@@ -89,9 +89,45 @@ class Files(unittest.TestCase):
                      PLAIN.replace("\n", "\r").encode(), PLAIN.rstrip().encode(),
                      PLAIN.replace("    ", "\u00a0\u2009 \t").encode(),
                      PLAIN.replace("MASTER", "MASTER # Stra\u00dfe").encode("latin-1"),
-                     PLAIN.replace(" {", "\n{").encode(),
-                     PLAIN.replace("eth0", "\u201ceth0\u201d").encode()):
+                     PLAIN.replace(" {", "\n{").encode()):
             self.assertEqual(self.read(data), self.wanted, data)
+
+    def test_a_comment_in_any_encoding_changes_nothing(self):
+        # In Shift JIS and Big5, these characters end with a backslash or a brace.
+        for comment, encoding in (("\u201cStra\u00dfe\u201d \u2013", "cp1252"),
+                                  ("\u500d\u8868", "shift_jis"), ("\u8a31\u529f", "big5"),
+                                  ("\u4e3b\u5907", "gbk"), ("\u0443\u0437\u0435\u043b", "koi8-r"),
+                                  ("\u8868\u3042", "iso2022_jp"), ("\u201ca\u201d\u200b", "utf-8")):
+            for mark in "#!":
+                data = PLAIN.replace("\n", f" {mark} {comment}\n").encode(encoding)
+                self.assertEqual(self.read(data), self.wanted, encoding)
+
+    def test_a_misprint_outside_a_comment_is_refused_with_its_line_and_cause(self):
+        for line, encoding, cause in (
+                ("interface \u201ceth0\u201d", "utf-8", "typographic quote"),
+                ("interface \"eth0\u201d", "utf-8", "typographic quote"),
+                ("include \u2018a.conf\u2019", "utf-8", "typographic quote"),
+                ("track_interface { lo weight \u201320 }", "utf-8", "typographic dash"),
+                ("notify \"/bin/logger \u2013t a\"", "utf-8", "typographic dash"),
+                ("inter\u200bface eth0", "utf-8", "U+200B"),
+                ("interface \u201ceth0\u201d", "cp1252", "save the file as UTF-8"),
+                ("notify \"/opt/pr\u00fcfen\"", "latin-1", "save the file as UTF-8")):
+            said = self.read(PLAIN.replace("interface eth0", line).encode(encoding), 2)
+            self.assertIn("f.conf:3: ", said)
+            self.assertIn(cause, said)
+        self.assertIn("KEEPALIVED_INTERFACE: \u201c is a typographic quote", self.read(
+            "KEEPALIVED_VIRTUAL_IPS=10.1.0.9\nKEEPALIVED_INTERFACE=\u201ceth0\u201d".encode(), 2))
+
+    def test_text_in_quotes_stays_as_it_is(self):
+        text = "\u201cb\u00a0c\u201d \u2013 d\u2019\u200d"
+        data = PLAIN.replace("state MASTER", f"notify \"/bin/logger '{text}'\" nobody").encode()
+        self.assertIn(f'"{text}"'.encode(), self.read(data))
+
+    def test_the_directory_of_the_file_is_an_absolute_path(self):
+        (self.directory / "part").mkdir()
+        (self.directory / "part/a").write_text("priority 150\n")
+        data = PLAIN.replace("priority 150", "include part/a\nnotify ${_PWD}/role nobody").encode()
+        self.assertIn(f'"{self.directory.resolve()}/role"'.encode(), self.read(data))
 
     def test_what_is_no_text_is_refused_with_the_reason(self):
         self.assertIn("f.conf: the file is empty", self.read(b"", 2))

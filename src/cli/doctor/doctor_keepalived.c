@@ -2,6 +2,7 @@
 /* Finds out how keepalived is set up on this host, for the checks that have to allow for it. */
 #include "doctor.h"
 
+#include "import/daemons.h"
 #include "import/survey.h"
 
 #include <libgen.h>
@@ -17,14 +18,14 @@ bool doctor_keepalived_only_balances(const struct doctor *doctor)
 const struct conf_address *doctor_find_keepalived_file(const struct doctor *doctor,
                                                        char ret_path[static DOCTOR_PATH_MAX])
 {
-    char file[PATH_MAX];
+    struct daemon_options options;
 
     /* The search below would also find the VIP in a virtual_server section. That is no conflict,
      * because keepalived adds only the addresses of a vrrp_instance to the host. */
     if (doctor_keepalived_only_balances(doctor))
         return NULL;
-    survey_find_file(doctor->root, 0, file);
-    const char *directory = dirname(file);
+    daemons_read_options(doctor->root, 0, &options);
+    const char *directory = dirname(options.file);
 
     for (unsigned i = 0; doctor->has_conf && i < doctor->conf.address_count; i++) {
         const struct conf_address *address = &doctor->conf.addresses[i];

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_library(import
-  SOURCES command.c own_file.c result_notes.c survey.c
+  SOURCES command.c daemons.c own_file.c result_notes.c stopper.c survey.c
           plan/advice.c plan/patience.c plan/plan.c plan/plan_balancer.c plan/plan_check.c
           plan/plan_election.c plan/plan_network.c plan/plan_node.c plan/plan_notify.c
           plan/plan_route.c plan/plan_vip.c plan/plan_write.c plan/program.c plan/reliance.c
@@ -10,7 +10,8 @@ vg_library(import
           container/container_value.c container/container_yaml.c container/document.c
           keepalived/expand.c keepalived/keyword.c keepalived/model.c keepalived/timers.c
           keepalived/tree.c
-          base/arena.c base/default_file.c base/input.c base/local_host.c base/note.c base/value.c
+          base/arena.c base/default_file.c base/input.c base/local_host.c base/note.c
+          base/shell.c base/value.c
   LINK vg_conf vg_script vg_servers vg_shared)
 
 if(TARGET PkgConfig::YAML)

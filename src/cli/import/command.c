@@ -4,9 +4,11 @@
  *
  * ./: the command
  *   command           reads the files, runs the steps, verifies the result and prints it
- *   own_file          the file to convert if the command names none
+ *   own_file          the running keepalived's file, which is converted if the command names none
  *   result_notes      notes that follow from the loaded result
  *   survey            what this host's keepalived is configured to do, for doctor and migrate
+ *   daemons           the running keepalived daemons, and their command lines
+ *   stopper           finds checks that cause a failover only by stopping keepalived, for migrate
  *
  * plan/: decides the content of the result, from the files of all hosts
  *   plan_write        prints it as vipgossip.conf
@@ -48,6 +50,7 @@
  *   local_host        facts about the host that import runs on
  *   default_file      where keepalived looks for its configuration
  *   input             reads files, and finds included ones
+ *   shell             splits a shell script into commands
  *   value             numbers, addresses and placeholders in text
  *   arena             memory
  */
@@ -55,7 +58,6 @@
 
 #include "container/container_file.h"
 #include "container/container_hosts.h"
-#include "import/survey.h"
 #include "keepalived/expand.h"
 #include "keepalived/keyword.h"
 #include "own_file.h"
@@ -81,7 +83,8 @@
 /* The files named on the command line. */
 struct reading {
     struct plan *plan;
-    const struct own_file *own; /* not NULL: the command named no file, and reads this one */
+    bool has_no_operand; /* the command named no file, and reads `own` */
+    struct own_file own; /* the keepalived, if any, that reads the current file */
     const char *names[HOSTS_MAX];
     size_t count;
 };
@@ -89,7 +92,7 @@ struct reading {
 /* Returns true if the file is one of this host's keepalived. */
 static bool is_local(const struct reading *reading, const char *file)
 {
-    return reading->own != NULL || local_is_keepalived_path(file);
+    return reading->has_no_operand || reading->own.pid != 0 || local_is_keepalived_path(file);
 }
 
 static void note_braces(struct plan *plan, const struct tree *tree)
@@ -113,12 +116,15 @@ static void host_add(const struct reading *reading, const char *file, const char
     expand.given_count = reading->count;
     expand.is_local = is_local(reading, file);
     expand.has_no_lines = is_container;
+    if (reading->own.pid != 0 && strcmp(file, reading->own.options.file) == 0)
+        expand.base.root = "";
     expand_read(&expand, file, text);
-    if (expand.is_too_long)
-        note_add(plan->notes, REVIEW_AT({file, 0}),
-                 "The file is too long after expansion. The rest was skipped.");
+    if (reading->own.pid != 0)
+        own_file_compare_includes(&reading->own, &expand);
     note_braces(plan, &expand.tree);
-    if (root == NULL || plan->host_count == HOSTS_MAX)
+    if (plan->host_count == HOSTS_MAX)
+        note_refuse(plan->notes, NULL, "the files describe more than %d hosts", HOSTS_MAX);
+    if (root == NULL || note_find_refusal(plan->notes) != NULL)
         return;
     *root = expand.tree.root;
     for (struct statement *section = root->child; section != NULL; section = section->next)
@@ -142,9 +148,8 @@ static void read_configuration(const struct reading *reading, const char *file, 
     struct expand expand;
 
     if (is_local(reading, file)) {
-        char id[NAME_MAX];
+        const char *id = reading->own.options.id;
 
-        survey_find_id("", reading->own != NULL ? reading->own->pid : 0, id);
         host_add(reading, file, text, arena_text(unused.arena, id, strlen(id)), false);
         return;
     }
@@ -159,18 +164,17 @@ static void read_configuration(const struct reading *reading, const char *file, 
         host_add(reading, file, text, "", false);
 }
 
-/* Adds the hosts on which the containers run. Returns NULL, or the limit that the file exceeds. */
-static const char *read_containers(const struct reading *reading, const char *file,
-                                   const char *text, const char *bytes)
+/* Adds the hosts on which the containers run. */
+static void read_containers(const struct reading *reading, const char *file, const char *text)
 {
     struct plan *plan = reading->plan;
     struct containers all = {.notes = plan->notes, .place = {file, 0}};
     struct container_hosts hosts;
     const unsigned hosts_before = plan->host_count;
-    const char *error = container_read_file(&all, text, bytes);
 
-    if (error != NULL)
-        return error;
+    container_read_file(&all, text);
+    if (note_find_refusal(plan->notes) != NULL)
+        return;
     container_hosts_find(&all, reading->count == 1, &hosts);
     for (unsigned i = 0; i < hosts.count; i++)
         host_add(reading, file, hosts.confs[i], "", true);
@@ -190,7 +194,6 @@ static const char *read_containers(const struct reading *reading, const char *fi
         note_add(plan->notes, REVIEW_AT({file, 0}),
                  "The vipgossip image reads these variables itself, so you may not need this "
                  "file. Of the keepalived image's defaults, only the priority is converted.");
-    return NULL;
 }
 
 /* Skips scripts and compose files, which users often pass along with the configuration. */
@@ -207,8 +210,18 @@ static bool is_not_configuration(struct plan *plan, const char *file, const char
     return is_program || mounts_conf;
 }
 
+/* Sets reading->own for a file on the command line. Returns false if that is ambiguous. */
+static bool find_reader(struct reading *reading, const struct import_file *file)
+{
+    reading->own.pid = 0;
+    return file->stream != NULL ||
+           own_file_find_reader(file->name,
+                                reading->count == 1 || local_is_keepalived_path(file->name),
+                                &reading->own);
+}
+
 /* Returns NULL, or why the file cannot be read. */
-static const char *read_file(const struct reading *reading, const struct import_file *file)
+static const char *read_file(struct reading *reading, const struct import_file *file)
 {
     struct arena *arena = reading->plan->arena;
     const char *error = NULL;
@@ -220,9 +233,12 @@ static const char *read_file(const struct reading *reading, const struct import_
     const char *text = source_clean(arena, bytes);
     if (text[strspn(text, " \t\n")] == '\0')
         return arena->is_full ? "out of memory" : "the file is empty";
+    if (!reading->has_no_operand && !find_reader(reading, file))
+        return "several keepalived daemons read this file, each with its own ID; pass a copy "
+               "that has only the lines for one of them";
     if (container_is_described(arena, text))
-        return read_containers(reading, file->name, text, bytes);
-    if (!is_not_configuration(reading->plan, file->name, text))
+        read_containers(reading, file->name, text);
+    else if (!is_not_configuration(reading->plan, file->name, text))
         read_configuration(reading, file->name, text);
     return NULL;
 }
@@ -239,6 +255,8 @@ static bool hosts_read(struct reading *reading, const struct import_file *files,
         const char *error = read_file(reading, &files[i]);
         if (error != NULL)
             return CLI_FAIL(false, err, "%s: %s", files[i].name, error);
+        if ((error = note_find_refusal(reading->plan->notes)) != NULL)
+            return CLI_FAIL(false, err, "%s", error);
     }
     return true;
 }
@@ -353,6 +371,8 @@ static const char *print_result(struct plan *plan, FILE *out)
     char *text = NULL;
     size_t length = 0;
 
+    if (note_find_refusal(plan->notes) != NULL)
+        return note_find_refusal(plan->notes);
     if (plan->vip_count == 0)
         return "no vrrp_instance with an address was found";
     if (plan->has_too_many_devices)
@@ -368,7 +388,7 @@ static const char *print_result(struct plan *plan, FILE *out)
     plan_write(plan, stream);
     const char *ret = fclose(stream) != 0 ? "out of memory" : verify_result(plan, text, length);
     if (plan->arena->is_full)
-        ret = "the input is too large";
+        ret = note_find_refusal(plan->notes);
     if (ret == NULL)
         (void)fwrite(text, 1, length, out);
     free(text);
@@ -398,7 +418,11 @@ static enum import_result convert(const struct import_file *files, size_t count,
         return CLI_FAIL(ret, streams->err, "out of memory");
     plan->arena = &arena;
     plan->notes = &notes;
-    if (hosts_read(&(struct reading){.plan = plan, .own = own}, files, count, streams->err)) {
+    struct reading reading = {.plan = plan, .has_no_operand = own != NULL};
+
+    if (own != NULL)
+        reading.own = *own;
+    if (hosts_read(&reading, files, count, streams->err)) {
         make_plan(plan);
         ret = finish(plan, streams->out, streams->err);
     }
@@ -418,7 +442,7 @@ static enum import_result import_own_file(const struct cli_streams *streams)
 
     if (!own_file_find(streams->err, &own))
         return IMPORT_FAILED;
-    return convert(&(struct import_file){.name = own.path}, 1, &own, streams);
+    return convert(&(struct import_file){.name = own.options.file}, 1, &own, streams);
 }
 
 int import_command(const struct invocation *invocation)

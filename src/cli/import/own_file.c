@@ -1,33 +1,66 @@
 // SPDX-License-Identifier: MIT
+/*
+ * The result goes into /etc/vipgossip, and may name scripts that run as root. So only a keepalived
+ * of root or of its own unit counts, and only files that this host sees under the same name.
+ */
 #include "own_file.h"
 
 #include "base/default_file.h"
 #include "base/value.h"
-#include "import/survey.h"
 
-#include "servers/running.h"
 #include "shared/invocation.h"
-#include "shared/unit.h"
 
-#include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#define ASK "Pass keepalived's configuration, as in 'vipgossip import FILE'."
+
+/* The keepalived of the highest rank, among all or among those that read `path`. */
 struct choice {
-    long pid;
+    const char *path;
+    bool may_guess;
+    struct own_file *best;
     int rank;
+    bool is_in_unit;
+    bool is_ambiguous;
 };
 
-/* Several keepalived daemons may run. The one that migrate would stop is meant, unless it only
- * balances load. Among equals the youngest wins, because a wrapper script may have its name. */
-static void consider(void *arg, long pid, const char *name)
+/* keepalived leaves its directory when it becomes a daemon, so a relative path leads nowhere. */
+static bool reads(const struct choice *choice, const struct daemon_options *options)
 {
-    struct choice *best = arg;
-    const int rank = 2 * survey_runs_vrrp("", pid) + unit_keepalived_has_process(pid);
+    return daemons_has_file(options, choice->path) ||
+           (choice->may_guess && options->is_relative && access(options->file, F_OK) < 0 &&
+            strcmp(value_base_name(options->file), value_base_name(choice->path)) == 0);
+}
 
-    (void)name;
-    if (best->pid == 0 || rank > best->rank || (rank == best->rank && pid > best->pid))
-        *best = (struct choice){pid, rank};
+static void consider(void *arg, const struct daemon *daemon)
+{
+    struct choice *choice = arg;
+    struct daemon_options options;
+
+    daemons_read_options("", daemon->pid, &options);
+    const int rank = daemons_rank(daemon, &options);
+
+    if (rank == 0 || rank < choice->rank || (choice->path != NULL && !reads(choice, &options)))
+        return;
+    if (rank == choice->rank) {
+        choice->is_ambiguous |=
+            choice->path == NULL || strcmp(options.id, choice->best->options.id) != 0;
+        return;
+    }
+    *choice->best = (struct own_file){daemon->pid, options};
+    choice->rank = rank;
+    choice->is_in_unit = daemon->is_in_unit;
+    choice->is_ambiguous = false;
+}
+
+/* Without a running keepalived, leaves the defaults of the installed one in `choice->best`. */
+static void choose(struct choice *choice)
+{
+    choice->best->pid = 0;
+    daemons_read_options("", 0, &choice->best->options);
+    daemons_visit(consider, choice);
 }
 
 static void report_default(const char *path, FILE *err)
@@ -41,40 +74,84 @@ static void report_default(const char *path, FILE *err)
                   path, other);
 }
 
-/* keepalived leaves its directory when it becomes a daemon, so a relative name leads nowhere. The
- * default file stands in only if it has the same name. */
-static bool replace_lost_file(struct own_file *file, FILE *err)
+bool own_file_find(FILE *err, struct own_file *ret)
 {
+    struct choice choice = {.best = ret};
+    const char *path = ret->options.file;
     char usual[PATH_MAX];
+    struct stat status;
 
-    survey_find_file("", 0, usual);
-    if (strstr(file->path, "/cwd/") == NULL ||
-        strcmp(value_base_name(file->path), value_base_name(usual)) != 0)
+    choose(&choice);
+    if (ret->pid == 0) {
+        report_default(path, err);
+        return true;
+    }
+    if (choice.is_ambiguous)
+        return CLI_FAIL(false, err, "several keepalived daemons are running.\n" ASK);
+    if (!daemons_has_file(&ret->options, path) || strncmp(path, "/proc/", strlen("/proc/")) == 0)
+        return CLI_FAIL(false, err, "keepalived (pid %ld) %s.\n" ASK, ret->pid,
+                        ret->options.is_relative
+                            ? "was started with a relative path to its configuration"
+                            : "reads a file that this host does not have under the same name");
+    default_file_find("", NULL, usual);
+    if (!choice.is_in_unit && !daemons_has_file(&ret->options, usual) &&
+        stat(usual, &status) == 0 && status.st_size > 0)
         return CLI_FAIL(false, err,
-                        "keepalived (pid %ld) is running, but its configuration cannot be found at "
-                        "%s.\nPass that configuration, as in 'vipgossip import FILE'.",
-                        file->pid, file->path);
-    cli_error(err,
-              "converting %s. keepalived (pid %ld) was started with a relative path, so make sure "
-              "that it reads this file.",
-              usual, file->pid);
-    (void)snprintf(file->path, sizeof(file->path), "%s", usual);
+                        "keepalived (pid %ld) runs outside keepalived.service and reads %s, but %s "
+                        "exists too.\n" ASK,
+                        ret->pid, path, usual);
+    if (strcmp(path, DEFAULT_FILE_USUAL) != 0)
+        cli_error(err, "converting %s, which the running keepalived (pid %ld) reads.", path,
+                  ret->pid);
     return true;
 }
 
-bool own_file_find(FILE *err, struct own_file *ret)
+bool own_file_find_reader(const char *path, bool may_guess, struct own_file *ret)
 {
-    struct choice best = {0};
+    struct choice choice = {.path = path, .may_guess = may_guess, .best = ret};
 
-    running_each_process("", (const char *const[]){"keepalived", NULL}, consider, &best);
-    ret->pid = best.pid;
-    survey_find_file("", ret->pid, ret->path);
-    if (ret->pid == 0)
-        report_default(ret->path, err);
-    else if (access(ret->path, F_OK) < 0 && errno == ENOENT)
-        return replace_lost_file(ret, err);
-    else if (strcmp(ret->path, DEFAULT_FILE_USUAL) != 0)
-        cli_error(err, "converting %s, which the running keepalived (pid %ld) reads.", ret->path,
-                  ret->pid);
-    return true;
+    choose(&choice);
+    return !choice.is_ambiguous;
+}
+
+/* Skips the files on the command line, which are read in any case. */
+static const struct included *skip_given(const struct expand *ours, const struct included *one)
+{
+    while (one != NULL && include_is_same(one->path, ours->given, ours->given_count))
+        one = one->next;
+    return one;
+}
+
+/* Two broken links count as the same, because a note reports the one. */
+static bool is_same_file(const char *a, const char *b)
+{
+    return include_is_same(a, &b, 1) || (access(a, F_OK) < 0 && access(b, F_OK) < 0);
+}
+
+void own_file_compare_includes(const struct own_file *own, const struct expand *ours)
+{
+    const struct daemon_options *options = &own->options;
+    struct notes unused = {.arena = ours->notes->arena};
+    const char *path = arena_format(unused.arena, "%s%s", options->root, options->file);
+    struct expand theirs;
+
+    if (access(path, R_OK) < 0)
+        return;
+    expand_init(&theirs, &unused, options->id);
+    theirs.is_local = true;
+    theirs.base.root = options->root;
+    expand_read_file(&theirs, path);
+    const struct included *a = skip_given(ours, ours->included);
+    const struct included *b = skip_given(ours, theirs.included);
+
+    while (a != NULL && b != NULL && is_same_file(a->path, b->path)) {
+        a = skip_given(ours, a->next);
+        b = skip_given(ours, b->next);
+    }
+    if (a != NULL || b != NULL)
+        note_refuse(ours->notes, NULL,
+                    "keepalived (pid %ld) sees other included files than this host, such as %s. "
+                    "Copy its files into one directory, for example with 'docker cp', and pass the "
+                    "copy, as in 'vipgossip import FILE'",
+                    own->pid, b != NULL ? b->path + strlen(options->root) : a->path);
 }

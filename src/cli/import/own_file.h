@@ -1,16 +1,25 @@
 // SPDX-License-Identifier: MIT
-/* own_file: the file that import converts if the command names none. */
+/* own_file: the configuration of the keepalived that runs on this host. */
 #pragma once
 
-#include <limits.h>
-#include <stdbool.h>
+#include "import/daemons.h"
+#include "keepalived/expand.h"
+
 #include <stdio.h>
 
 struct own_file {
-    long pid; /* of the keepalived that reads it, or 0 if none runs */
-    char path[PATH_MAX];
+    long pid; /* of the keepalived that reads it, or 0 if none does */
+    struct daemon_options options;
 };
 
-/* Finds the file, and reports the choice to `err` unless it is the usual one. Returns false, after
- * a message, if a keepalived runs on a file that cannot be found. */
+/* Finds the file to convert if the command names none, and reports the choice to `err` unless it is
+ * the usual one. Returns false, after asking for the file, in any doubt. */
 bool own_file_find(FILE *err, struct own_file *ret);
+
+/* Finds the keepalived that reads a file which the command names. `may_guess` lets the base name
+ * decide for a keepalived whose relative path leads nowhere. Returns false if several read the
+ * file, with different IDs. */
+bool own_file_find_reader(const char *path, bool may_guess, struct own_file *ret);
+
+/* Refuses the conversion if keepalived sees other included files than `ours` has read. */
+void own_file_compare_includes(const struct own_file *own, const struct expand *ours);

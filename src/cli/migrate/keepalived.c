@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: MIT
 #include "keepalived.h"
 
+#include "handover.h"
 #include "ties.h"
 
 #include "common/clock.h"
 #include "common/span.h"
 #include "import/balancing.h"
+#include "import/daemons.h"
 #include "import/survey.h"
-#include "servers/running.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
 #include "text/textfile.h"
@@ -23,7 +24,7 @@
 #define SECOND_MS       1000
 #define DEFAULT_ADVERTS 4 /* keepalived's default master-down time, including the skew */
 
-/* The keepalived processes of this network namespace. */
+/* The keepalived daemons of the unit, and of this network namespace. */
 struct processes {
     const struct conf *conf;
     bool is_running;
@@ -32,17 +33,22 @@ struct processes {
     long certain; /* the lowest pid that certainly runs VRRP for one of them, or 0 */
 };
 
-static void add_process(void *arg, long pid, const char *name)
+static void add_process(void *arg, const struct daemon *daemon)
 {
     struct processes *all = arg;
+    const long pid = daemon->pid;
+    struct daemon_options options;
+
+    if (!daemon->is_in_unit && !daemon->shares_network)
+        return;
     const struct survey survey = survey_keepalived("", pid, all->conf);
 
-    (void)name;
+    daemons_read_options("", pid, &options);
     all->is_running = true;
     all->balances |= survey.balances;
     if (survey.may_hold_vip && (all->manager == 0 || pid < all->manager))
         all->manager = pid;
-    if (survey.has_vip && survey_runs_vrrp("", pid) && (all->certain == 0 || pid < all->certain))
+    if (survey.has_vip && options.runs_vrrp && (all->certain == 0 || pid < all->certain))
         all->certain = pid;
 }
 
@@ -50,7 +56,7 @@ static struct processes find_processes(const struct conf *conf)
 {
     struct processes ret = {.conf = conf};
 
-    running_each_process("", (const char *const[]){"keepalived", NULL}, add_process, &ret);
+    daemons_visit(add_process, &ret);
     return ret;
 }
 
@@ -199,57 +205,6 @@ static bool accept_outsider(long pid, const char *name, FILE *err)
                     pid, name, advise_stopping(pid).text);
 }
 
-/* Some keepalived processes, by the addresses that they run VRRP for. */
-struct owners {
-    bool exist;
-    bool may_have_vip;
-    long foreign; /* a pid that has addresses, or 0 */
-};
-
-struct census {
-    const struct conf *conf;
-    struct owners in_unit;
-    struct owners outside;
-};
-
-static void count_process(void *arg, long pid, const char *name)
-{
-    struct census *census = arg;
-    struct owners *owners = unit_keepalived_has_process(pid) ? &census->in_unit : &census->outside;
-    const struct survey survey = survey_keepalived("", pid, census->conf);
-
-    (void)name;
-    owners->exist = true;
-    owners->may_have_vip |= survey.may_hold_vip;
-    if (owners->foreign == 0 && survey.has_others && survey_runs_vrrp("", pid))
-        owners->foreign = pid;
-}
-
-/* Returns false, after a message, if the running unit has addresses of which vipgossip would serve
- * none. A unit without a keepalived of its own may have started one in a container. */
-static bool accept_addresses(const struct conf *conf, FILE *err)
-{
-    struct census census = {.conf = conf};
-    char file[PATH_MAX];
-
-    running_each_process("", (const char *const[]){"keepalived", NULL}, count_process, &census);
-    const struct owners *owners = census.in_unit.exist ? &census.in_unit : &census.outside;
-
-    if (owners->may_have_vip || owners->foreign == 0)
-        return true;
-    survey_find_file("", owners->foreign, file);
-    return CLI_FAIL(false, err,
-                    "keepalived (pid %ld) reads %s, and none of its addresses is in %s. Stopping "
-                    "keepalived would leave them unserved.\n"
-                    "If the wrong file was converted, save a copy of your edits, and run "
-                    "'vipgossip import >%s'.\n"
-                    "If keepalived is to keep its addresses, do not migrate, but set up vipgossip "
-                    "as on a new host.\n"
-                    "If no client uses those addresses, stop keepalived yourself, on the backups "
-                    "first.",
-                    owners->foreign, file, CONF_FILE_DEFAULT, CONF_FILE_DEFAULT);
-}
-
 bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)
 {
     const struct unit unit = unit_show(name);
@@ -257,10 +212,10 @@ bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)
     /* systemctl reports success for a keepalived that it has not started, and leaves it running. */
     const bool is_in_its_unit = unit.properties == NULL || unit_is_up(&unit) ||
                                 accept_outsider(find_processes(conf).manager, name, err);
-    const bool has_our_vips = !unit_is_up(&unit) || accept_addresses(conf, err);
+    const bool can_hand_over = handover_is_safe(conf, unit_is_up(&unit), err);
 
     unit_free(unit);
-    return is_untied && is_in_its_unit && has_our_vips;
+    return is_untied && is_in_its_unit && can_hand_over;
 }
 
 /* A keepalived outside the unit's control group may still belong to the unit, for example if the

@@ -23,6 +23,8 @@
  *   migration   the state of a step, and what the steps share
  *   progress    the stage of the migration, from the daemon's status
  *   keepalived  whether this host's keepalived can be stopped and started, and its timers
+ *   handover    whether vipgossipd would serve what the running keepalived serves
+ *   presence    whether any host has one of the VIPs
  *   ties        dependencies between keepalived's unit and other units
  */
 #include "migrate/command.h"
@@ -40,6 +42,7 @@
 #include "conf/routed.h"
 #include "doctor/command.h"
 #include "host/host.h"
+#include "import/stopper.h"
 #include "ipc/control.h"
 #include "shared/unit.h"
 
@@ -110,8 +113,10 @@ static bool can_prepare(struct migration *self)
 {
     (void)migration_refresh_status(self);
     const bool can_run = doctor_accept_programs(&self->conf, self->facts, self->err);
+    const bool can_fail_over = stopper_accept_checks(&self->conf, self->err);
 
-    return (keepalived_can_stop(self->keepalived, &self->conf, self->err) && can_run) ||
+    return (keepalived_can_stop(self->keepalived, &self->conf, self->err) && can_run &&
+            can_fail_over) ||
            CLI_FAIL(false, self->err,
                     "nothing has been changed. Fix the above, and repeat this command.");
 }

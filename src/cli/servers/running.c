@@ -52,9 +52,8 @@ static ino_t find_network_inode(const char *root, const char *pid)
     return stat(path, &status) == 0 ? status.st_ino : 0;
 }
 
-/* Returns whether the process shares this network namespace. An exiting process still has a name,
- * but no namespace. */
-static bool shares_network(const char *root, const char *pid)
+/* An exiting process still has a name, but no namespace. */
+bool running_shares_network(const char *root, const char *pid)
 {
     char ours[TEXT_BYTES];
     char theirs[TEXT_BYTES];
@@ -82,36 +81,30 @@ struct search {
     void *arg;
 };
 
-/* The program in keepalived's snap is named like keepalived-519. */
-static bool names_keepalived(const char *name)
+/* The program in keepalived's snap is named like keepalived-519. " (deleted)" follows the name
+ * after an upgrade. */
+bool running_is_keepalived_program(const char *path)
 {
+    const char *name = basename(path);
+
     if (strncmp(name, KEEPALIVED, strlen(KEEPALIVED)) != 0)
         return false;
     const char *rest = name + strlen(KEEPALIVED);
-    const size_t digits = rest[0] == '-' ? strspn(rest + 1, "0123456789") : 0;
+    const size_t version = rest[0] == '-' ? strspn(rest + 1, "0123456789.") : 0;
 
-    return rest[digits > 0 ? 1 + digits : 0] == '\0';
+    rest += version > 0 ? 1 + version : 0;
+    return rest[0] == '\0' || strcmp(rest, " (deleted)") == 0;
 }
 
 /* keepalived can rename its processes with process_name, so its program counts too. */
-static bool runs_keepalived(const char *root, const char *pid)
+static bool is_wanted(const char *root, const char *pid, const char *name, const char *wanted)
 {
     char path[TEXT_BYTES];
 
-    (void)read_link(root, pid, "exe", path);
-    char *slash = strrchr(path, '/');
-
-    if (slash == NULL)
-        return false;
-    slash[strcspn(slash, " ")] = '\0'; /* " (deleted)" follows after an upgrade */
-    return names_keepalived(slash + 1);
-}
-
-static bool is_wanted(const char *root, const char *pid, const char *name, const char *wanted)
-{
-    if (strcmp(wanted, KEEPALIVED) == 0)
-        return names_keepalived(name) || runs_keepalived(root, pid);
-    return strcmp(name, wanted) == 0;
+    if (strcmp(wanted, KEEPALIVED) != 0)
+        return strcmp(name, wanted) == 0;
+    return running_is_keepalived_program(name) ||
+           (read_link(root, pid, "exe", path) && running_is_keepalived_program(path));
 }
 
 static bool visit_if_named(void *arg, const char *pid)
@@ -123,7 +116,7 @@ static bool visit_if_named(void *arg, const char *pid)
     name[strcspn(name, "\n")] = '\0';
     for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
         if (is_wanted(search->root, pid, name, *wanted) && !is_dead(search->root, pid) &&
-            shares_network(search->root, pid))
+            running_shares_network(search->root, pid))
             search->visit(search->arg, (long)number_leading(pid, 10), *wanted);
     return true;
 }
@@ -174,21 +167,6 @@ static void read_words(const char *root, long pid, char ret[static LINE_BYTES])
     memset(ret, 0, LINE_BYTES);
     (void)snprintf(path, sizeof(path), "%s/proc/%ld/cmdline", root, pid);
     (void)textfile_read(path, 0, ret, LINE_BYTES - 1);
-}
-
-bool running_has_flag(const char *root, long pid, const struct running_option *flag)
-{
-    char line[LINE_BYTES];
-
-    read_words(root, pid, line);
-    for (const char *word = line; *word != '\0'; word += strlen(word) + 1) {
-        const bool is_cluster = word[0] == '-' && word[1 + strspn(word + 1, LETTERS)] == '\0';
-
-        if (strcmp(word, flag->long_form) == 0 ||
-            (is_cluster && strchr(word, flag->short_form[1]) != NULL))
-            return true;
-    }
-    return false;
 }
 
 bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,

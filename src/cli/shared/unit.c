@@ -3,7 +3,6 @@
 
 #include "common/number.h"
 #include "shared/output.h"
-#include "text/textfile.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -112,17 +111,6 @@ const char *unit_choose_keepalived(const char *systemctl)
     return snap != USE_IMPOSSIBLE && snap > find_use(systemctl, UNIT_KEEPALIVED)
                ? UNIT_KEEPALIVED_SNAP
                : UNIT_KEEPALIVED;
-}
-
-bool unit_keepalived_has_process(long pid)
-{
-    char path[64];
-    char groups[4096];
-
-    (void)snprintf(path, sizeof(path), "/proc/%ld/cgroup", pid);
-    (void)textfile_read(path, 0, groups, sizeof(groups));
-    return strstr(groups, "/system.slice/" UNIT_KEEPALIVED ".service") != NULL ||
-           strstr(groups, "/system.slice/" UNIT_KEEPALIVED_SNAP ".service") != NULL;
 }
 
 /* systemctl quotes a word that has a backslash or a blank, as a shell would. */

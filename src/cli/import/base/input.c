@@ -6,6 +6,7 @@
 #include "conf/key.h"
 #include "text/utf8.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
@@ -18,63 +19,64 @@
 
 #define PIPE_WAIT_MS 10000
 
-/* Maps typographic quotes, dashes and blanks to ASCII. Returns 0 for other characters. */
-static char plain_character(uint32_t code)
-{
-    if (code >= 0x201c && code <= 0x201e)
-        return '"';
-    if (code >= 0x2018 && code <= 0x201a)
-        return '\'';
-    if ((code >= 0x2010 && code <= 0x2014) || code == 0x2212)
-        return '-';
-    return conf_is_blank(code) && code > 0x7f ? ' ' : '\0';
-}
-
-/* Appends the normalised form of the character at `at`, and returns the bytes consumed. */
-static size_t clean_character(const char *at, char **ret)
-{
-    uint32_t code;
-    const size_t length = utf8_decode(at, &code);
-
-    if (length == 0) { /* not UTF-8: assume Latin-1 */
-        const unsigned char byte = (unsigned char)*at;
-        if (byte != 0xa0)
-            *(*ret)++ = (char)(0xc0 | byte >> 6);
-        *(*ret)++ = byte != 0xa0 ? (char)(0x80 | (byte & 0x3f)) : ' ';
-        return 1;
-    }
-    if (plain_character(code) != '\0') {
-        *(*ret)++ = plain_character(code);
-    } else if (!conf_is_invisible(code)) {
-        memcpy(*ret, at, length);
-        *ret += length;
-    }
-    return length;
-}
+#define TYPOGRAPHIC_QUOTES "\u201c\u201d\u201e\u00ab\u00bb\u2018\u2019\u201a"
+#define TYPOGRAPHIC_DASHES "\u2010\u2011\u2012\u2013\u2014\u2212"
 
 const char *source_clean(struct arena *arena, const char *bytes)
 {
-    static const char mark[] = "\xef\xbb\xbf"; /* U+FEFF, the byte order mark */
-    const size_t length = strlen(bytes);
-    const bool has_newline = strchr(bytes, '\n') != NULL;
-    char *ret = arena_alloc(arena, 2 * length + 1);
-    char *end = ret;
+    const char line_end = strchr(bytes, '\n') != NULL ? '\n' : '\r';
+    char *ret = arena_alloc(arena, strlen(bytes) + 1);
+    bool is_quoted = false;
 
     if (ret == NULL)
         return "";
-    for (size_t at = strncmp(bytes, mark, strlen(mark)) == 0 ? strlen(mark) : 0; at < length;) {
-        const char byte = bytes[at];
-        if (byte == '\r' && bytes[at + 1] == '\n') {
-            at++;
-        } else if (byte == '\r' || (byte > '\0' && byte < ' ' && byte != '\n')) {
-            *end++ = byte == '\r' && !has_newline ? '\n' : ' ';
-            at++;
-        } else {
-            at += clean_character(bytes + at, &end);
-        }
+    for (char *end = ret; *bytes != '\0'; end++) {
+        uint32_t code;
+        const size_t length = utf8_decode(bytes, &code);
+        const bool is_wide_blank = !is_quoted && length > 1 && conf_is_blank(code);
+
+        bytes += strncmp(bytes, "\r\n", 2) == 0 ? 1 : 0;
+        if (*bytes == line_end)
+            *end = '\n';
+        else if (is_wide_blank || (unsigned char)*bytes < ' ')
+            *end = ' ';
+        else
+            *end = *bytes;
+        is_quoted = *end != '\n' && is_quoted != (*end == '"');
+        bytes += is_wide_blank ? length : 1;
     }
-    *end = '\0';
     return ret;
+}
+
+const char *source_find_misprint(struct arena *arena, const char *line)
+{
+    char quote = '\0';
+    size_t length;
+
+    for (const char *at = line; *at != '\0'; at += length) {
+        char character[5] = "";
+        uint32_t code;
+
+        length = utf8_decode(at, &code);
+        if (length == 0)
+            return arena_format(arena, "the byte 0x%02x is not UTF-8; save the file as UTF-8",
+                                (unsigned char)*at);
+        if (*at == quote)
+            quote = '\0';
+        else if (quote == '\0' && strchr("\"'", *at) != NULL && strchr(at + 1, *at) != NULL)
+            quote = *at;
+        memcpy(character, at, length);
+        const bool begins_option =
+            at > line && at[-1] == ' ' && isalnum((unsigned char)at[length]) != 0;
+
+        if ((quote == '\0' || begins_option) && strstr(TYPOGRAPHIC_DASHES, character) != NULL)
+            return arena_format(arena, "%s is a typographic dash; replace it with -", character);
+        if (quote == '\0' && strstr(TYPOGRAPHIC_QUOTES, character) != NULL)
+            return arena_format(arena, "%s is a typographic quote; replace it with \"", character);
+        if (quote == '\0' && conf_is_invisible(code))
+            return arena_format(arena, "U+%04X is an invisible character; delete it", code);
+    }
+    return NULL;
 }
 
 const char *source_read_stream(struct arena *arena, FILE *stream, const char **ret_error)
@@ -89,13 +91,13 @@ const char *source_read_stream(struct arena *arena, FILE *stream, const char **r
     if (ferror(stream) != 0)
         *ret_error = arena_format(arena, "cannot read the file: %s", strerror(errno));
     else if (length > SOURCE_BYTES_MAX)
-        *ret_error = "the file is larger than 1 MiB";
+        *ret_error = SOURCE_TOO_LARGE;
     else if (conf_is_utf16(bytes, length))
         *ret_error = "the file is in UTF-16; save it as UTF-8";
     else if (memchr(bytes, '\0', length) != NULL)
         *ret_error = "not a text file";
     else
-        ret = arena_text(arena, bytes, length);
+        ret = arena_text(arena, bytes + utf8_bom_length(bytes), length - utf8_bom_length(bytes));
     free(bytes);
     return arena->is_full ? NULL : ret;
 }
@@ -181,6 +183,7 @@ static void add_matches(struct arena *arena, const char *pattern, struct include
 
     if (glob(pattern, GLOB_BRACE, NULL, &found) != 0)
         return;
+    ret->is_too_many = found.gl_pathc > INCLUDE_FILES_MAX;
     for (size_t i = 0; i < found.gl_pathc && ret->count < INCLUDE_FILES_MAX; i++)
         ret->paths[ret->count++] = arena_text(arena, found.gl_pathv[i], strlen(found.gl_pathv[i]));
     globfree(&found);
@@ -201,7 +204,22 @@ static void find_copy(struct arena *arena, const char *directory, const char *be
     add_matches(arena, arena_format(arena, "%s/%s", directory, flat), ret);
 }
 
-void include_find(struct arena *arena, const char *directory, const char *pattern,
+unsigned include_count_choices(const char *pattern)
+{
+    unsigned ret = 1;
+    unsigned choices = 1;
+
+    for (const char *at = pattern; *at != '\0' && ret <= INCLUDE_FILES_MAX; at++) {
+        choices += *at == ',' ? 1 : 0;
+        if (*at == '}') {
+            ret *= choices;
+            choices = 1;
+        }
+    }
+    return ret;
+}
+
+void include_find(struct arena *arena, const struct include_base *base, const char *pattern,
                   struct include_files *ret)
 {
     const size_t quotes = strspn(pattern, "\"'");
@@ -209,12 +227,20 @@ void include_find(struct arena *arena, const char *directory, const char *patter
         arena_text(arena, pattern + quotes, strcspn(pattern + quotes, quotes > 0 ? "\"'" : ""));
 
     ret->count = 0;
-    if (directory == NULL)
+    ret->is_too_many = include_count_choices(path) > INCLUDE_FILES_MAX;
+    if (base->directory == NULL || ret->is_too_many)
         return;
+    if (base->root != NULL) {
+        add_matches(arena,
+                    path[0] == '/' ? arena_format(arena, "%s%s", base->root, path)
+                                   : arena_format(arena, "%s/%s", base->directory, path),
+                    ret);
+        return;
+    }
     if (path[0] != '/')
-        find_copy(arena, directory, path, ret);
+        find_copy(arena, base->directory, path, ret);
     else if (strncmp(path, home, strlen(home)) == 0)
-        find_copy(arena, directory, path + strlen(home), ret);
+        find_copy(arena, base->directory, path + strlen(home), ret);
     if (ret->count == 0 && path[0] == '/')
         add_matches(arena, path, ret);
 }

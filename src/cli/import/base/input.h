@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* input: reads files, normalises their text, and finds included files. */
+/* input: reads files as bytes, and finds included files. */
 #pragma once
 
 #include "base/arena.h"
@@ -7,22 +7,34 @@
 #include <stdio.h>
 
 #define SOURCE_BYTES_MAX (1024U * 1024)
+#define SOURCE_TOO_LARGE "the file is larger than 1 MiB"
 
-/* Reads a file, or a pipe until it is closed. Returns the text, or NULL with a message in
- * `ret_error`. Both belong to the arena. */
+/* Reads a file, or a pipe until it is closed. Returns its bytes without a byte order mark, or NULL
+ * with a message in `ret_error`. Both belong to the arena. */
 const char *source_read(struct arena *arena, const char *path, const char **ret_error);
 
 /* Like source_read(), for an open stream. The caller closes the stream. */
 const char *source_read_stream(struct arena *arena, FILE *stream, const char **ret_error);
 
-/* Returns the text as UTF-8, with Unix line endings and ASCII blanks, quotes and hyphens. */
+/* Returns the bytes with Unix line endings, and with a space for each other kind of blank. */
 const char *source_clean(struct arena *arena, const char *bytes);
+
+/* Describes the first character of `line` that a word processor or another encoding has put there,
+ * with the fix, or returns NULL. The line has no comment. Text in quotes may be any UTF-8. */
+const char *source_find_misprint(struct arena *arena, const char *line);
 
 #define INCLUDE_FILES_MAX 256
 
 struct include_files {
     const char *paths[INCLUDE_FILES_MAX];
     unsigned count;
+    bool is_too_many; /* the pattern, or its braces alone, exceed the limit */
+};
+
+/* Where included files are searched. */
+struct include_base {
+    const char *directory; /* of the including file; NULL for a pipe */
+    const char *root;      /* precedes an absolute path; NULL: the files may be copies */
 };
 
 /* A list of the files that a configuration has included. */
@@ -37,9 +49,12 @@ const char *include_pattern(const char *line);
 /* Returns the directory in which the includes of `path` are searched, or NULL for a pipe. */
 const char *include_directory(struct arena *arena, const char *path);
 
-/* Finds the files that match `pattern`. The configuration may be a copy from another host, so a
- * path below /etc/keepalived is tried relative to `directory` first. */
-void include_find(struct arena *arena, const char *directory, const char *pattern,
+/* Returns about how many names the braces in `pattern` stand for, and stops past the limit. */
+unsigned include_count_choices(const char *pattern);
+
+/* Finds the files that match `pattern`. If the configuration may be a copy from another host, a
+ * path below /etc/keepalived is tried relative to its directory first. */
+void include_find(struct arena *arena, const struct include_base *base, const char *pattern,
                   struct include_files *ret);
 
 /* Returns true if the base name of `pattern` matches one of `given`, other than `file`. */

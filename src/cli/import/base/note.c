@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "base/note.h"
 
+#include "text/buffer.h"
 #include "text/utf8.h"
 
 #include <assert.h>
@@ -8,8 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define TEXT_BYTES 1024
-#define NOTES_MAX  500 /* bounds the quadratic search for duplicates */
+#define NOTES_MAX 500 /* bounds the quadratic search for duplicates */
 
 void note_step(struct note_steps *steps, const char *text)
 {
@@ -56,7 +56,7 @@ static void clean(char *text)
 
 void note_add(struct notes *notes, const struct note *what, const char *format, ...)
 {
-    char text[TEXT_BYTES];
+    char text[NOTE_BYTES];
     struct note draft = *what;
     va_list arguments;
 
@@ -81,6 +81,32 @@ void note_add(struct notes *notes, const struct note *what, const char *format, 
     else
         notes->last->next = one;
     notes->last = one;
+}
+
+void note_refuse(struct notes *notes, const struct place *place, const char *format, ...)
+{
+    char text[NOTE_BYTES];
+    va_list arguments;
+
+    if (note_find_refusal(notes) != NULL)
+        return;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    if (place != NULL && place->line > 0)
+        (void)buffer_append(notes->refusal, NOTE_BYTES, "%s:%d: ", place->file, place->line);
+    else if (place != NULL)
+        (void)buffer_append(notes->refusal, NOTE_BYTES, "%s: ", place->file);
+    (void)buffer_append(notes->refusal, sizeof(notes->refusal), "%s", text);
+    clean(notes->refusal);
+}
+
+const char *note_find_refusal(const struct notes *notes)
+{
+    if (notes->refusal[0] != '\0')
+        return notes->refusal;
+    return notes->arena->is_full ? "the input is too large for the limit of 32 MiB of memory"
+                                 : NULL;
 }
 
 bool note_exists(const struct notes *notes, enum note_severity weight)

@@ -17,6 +17,7 @@ enum note_severity {
     NOTE_REVIEW, /* the result differs from keepalived, or needs an action: exit code 1 */
 };
 
+#define NOTE_BYTES     1024
 #define NOTE_STEPS_MAX 8
 
 /* What the operator should do, as a list. The texts must outlive the note, and quote no input. */
@@ -39,6 +40,7 @@ struct notes {
     struct note *first;
     struct note *last;
     unsigned count;
+    char refusal[2 * NOTE_BYTES]; /* why nothing can be converted, or "" */
 };
 
 /* The usual values of `what` for note_add(). */
@@ -55,5 +57,12 @@ bool note_is_same(const struct note *a, const struct note *b);
 /* Adds a note, unless its subject already has the same one. */
 void note_add(struct notes *notes, const struct note *what, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+
+/* Makes the conversion fail. Only the first reason is kept. `place` may be NULL. */
+void note_refuse(struct notes *notes, const struct place *place, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* Returns why the conversion fails, or NULL. A full arena is such a reason too. */
+const char *note_find_refusal(const struct notes *notes);
 
 bool note_exists(const struct notes *notes, enum note_severity weight);

@@ -80,21 +80,14 @@ static bool looks_like_yaml(const char *code)
            (next[0] == ':' && next[1] != '=');
 }
 
-/* Returns NULL, or the limit that the file exceeds. */
-static const char *read_yaml(struct containers *all, const char *text, const char *bytes)
+static void read_yaml(struct containers *all, const char *text)
 {
-    struct document document = document_read(all->notes->arena, text);
+    const struct document document = document_read(all->notes->arena, text);
 
-    /* source_clean() repairs pasted text, but breaks a string that contains typographic quotes. So
-     * try the original bytes too. */
-    if (document.error != NULL && !document.is_too_large && strcmp(text, bytes) != 0) {
-        const struct document original = document_read(all->notes->arena, bytes);
-
-        if (original.error == NULL || original.is_too_large)
-            document = original;
+    if (document.is_too_large) {
+        note_refuse(all->notes, &all->place, "%s", document.error);
+        return;
     }
-    if (document.is_too_large)
-        return document.error;
     for (const struct document_node *root = document.roots; root != NULL; root = root->next)
         container_read_yaml(all, root);
     if (document.error != NULL) {
@@ -105,17 +98,15 @@ static const char *read_yaml(struct containers *all, const char *text, const cha
             document.error);
         container_read_text(all, text);
     }
-    return NULL;
 }
 
-const char *container_read_file(struct containers *all, const char *text, const char *bytes)
+void container_read_file(struct containers *all, const char *text)
 {
     static const char directory[] = "/container/environment"; /* where osixia reads an env.yaml */
     const char *code = container_strip_comments(all->notes->arena, text);
-    const char *error = NULL;
 
     if (looks_like_yaml(code))
-        error = read_yaml(all, text, bytes);
+        read_yaml(all, text);
     else
         container_read_text(all, text);
     if (strstr(code, directory) != NULL)
@@ -123,6 +114,5 @@ const char *container_read_file(struct containers *all, const char *text, const 
                  "A separate file that is mounted in %s is not read. Import that file instead.",
                  directory);
     if (all->variable_count > CONTAINER_VARIABLES_MAX)
-        return "the file sets more than 4,096 variables";
-    return error;
+        note_refuse(all->notes, &all->place, "the file sets more than 4,096 variables");
 }

@@ -11,6 +11,5 @@ bool container_is_described(struct arena *arena, const char *text);
 /* Returns true if `text` starts a container that mounts a separate keepalived.conf. */
 bool container_mounts_conf(struct arena *arena, const char *text);
 
-/* Fills `all` from a file's `bytes`, for which source_clean() returned `text`. Returns NULL, or the
- * limit that the file exceeds. */
-const char *container_read_file(struct containers *all, const char *text, const char *bytes);
+/* Fills `all` from what source_clean() has returned. Past a limit, calls note_refuse(). */
+void container_read_file(struct containers *all, const char *text);

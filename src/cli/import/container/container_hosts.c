@@ -118,8 +118,8 @@ static void read_setups(struct containers *all, struct placement *ret)
         if (setup == NULL)
             continue;
         if (ret->count == CONTAINERS_MAX) {
-            note_add(all->notes, REVIEW_AT(all->place),
-                     "Only the first %d containers are converted.", CONTAINERS_MAX);
+            note_refuse(all->notes, &all->place, "the file has more than %d containers",
+                        CONTAINERS_MAX);
             return;
         }
         for (unsigned i = 0; i < ret->count && !ret->has_shared_vip; i++)

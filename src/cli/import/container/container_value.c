@@ -212,15 +212,21 @@ static bool has_value(struct containers *all, const struct container_variable *v
 static bool finish(struct words *words, const char **ret)
 {
     struct containers *all = words->all;
+    struct arena *arena = all->notes->arena;
 
     end_word(words);
     if (words->length > sizeof(words->text)) {
-        note_add(all->notes, REVIEW_AT(all->place),
-                 "%.64s is not converted, because it is longer than 8 KiB.", words->name);
+        note_refuse(all->notes, &all->place, "%.64s is longer than 8 KiB", words->name);
         return false;
     }
     if (words->length > 0)
-        *ret = arena_text(all->notes->arena, words->text, words->length - 1);
+        *ret = arena_text(arena, words->text, words->length - 1);
+    /* The arguments of a command may be any text. */
+    const char *misprint = source_find_misprint(
+        arena, words->is_command ? arena_text(arena, *ret, strcspn(*ret, " ")) : *ret);
+
+    if (misprint != NULL)
+        note_refuse(all->notes, &all->place, "%.64s: %s", words->name, misprint);
     return !words->has_unknown;
 }
 

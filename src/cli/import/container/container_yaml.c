@@ -102,9 +102,13 @@ static bool read_prefixed(struct containers *all, const struct document_node *ma
 {
     const char *name = strstr(node->key, IMAGE_PREFIX);
 
-    if (all->is_compose || name == NULL || !is_name(name, '\0') ||
-        member(map, name)->kind != DOCUMENT_NULL)
+    if (all->is_compose || name == NULL || !is_name(name, '\0'))
         return false;
+    /* Each costs a search of the map, so even one that is not used counts towards the limit. */
+    if (all->variable_count > CONTAINER_VARIABLES_MAX || member(map, name)->kind != DOCUMENT_NULL) {
+        all->variable_count++;
+        return false;
+    }
     set_to_node(all, name, node);
     return true;
 }

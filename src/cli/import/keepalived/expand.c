@@ -2,6 +2,7 @@
 #include "keepalived/expand.h"
 
 #include <ctype.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -62,6 +63,8 @@ static void set_definition(struct definitions *definitions, const char *name, co
         definitions->all[known - definitions->all].value = value;
     else if (definitions->count < DEFINITIONS_MAX)
         definitions->all[definitions->count++] = (struct definition){name, value};
+    else
+        definitions->is_full = true;
 }
 
 /* Stores the definition and returns true if `line` has the form $NAME=VALUE. */
@@ -128,7 +131,7 @@ static bool replace(char *line, size_t at, size_t length, const char *value)
 }
 
 /* Substitutes definitions repeatedly, up to the first newline; the caller reads any further lines
- * one by one. Returns `line` itself if nothing was substituted. */
+ * one by one. Returns `line` itself if nothing was substituted, and NULL past a limit. */
 static const char *replace_definitions(const struct definitions *definitions, struct arena *arena,
                                        const char *line)
 {
@@ -143,12 +146,12 @@ static const char *replace_definitions(const struct definitions *definitions, st
         struct reference reference;
         const char *value =
             reference_at(text + at, &reference) ? value_of(definitions, arena, &reference) : NULL;
-        if (value == NULL || replaced == REPLACED_MAX ||
-            !replace(text, at, reference.length, value)) {
+        if (value == NULL) {
             at++;
             continue;
         }
-        replaced++;
+        if (replaced++ == REPLACED_MAX || !replace(text, at, reference.length, value))
+            return NULL;
         /* ${_ENV NAME} was replaced by ${NAME}, an environment variable; do not expand it again. */
         at += reference.parameters_length > 0 ? strlen(value) : 0;
     }
@@ -230,7 +233,7 @@ static bool sequence_begin(struct sequence *ret, const struct definitions *defin
     at = replace_definitions(definitions, arena, arena_text(arena, at, (size_t)(end - at) + 1));
     ret->rest = skip_blanks(end + 1);
     ret->values = is_list ? at : NULL;
-    return is_list || parse_numbers(ret, at);
+    return at != NULL && (is_list || parse_numbers(ret, at));
 }
 
 static bool next_number(struct sequence *sequence, struct definitions *definitions,
@@ -296,9 +299,15 @@ struct logical_line {
     char text[LINE_BYTES_MAX];
     size_t length;
     bool has_open_quote;
+    bool is_truncated;
 };
 
 static void read_line(struct expand *expand, const struct place *place, const char *line);
+
+static bool is_refused(const struct expand *expand)
+{
+    return note_find_refusal(expand->notes) != NULL;
+}
 
 void expand_init(struct expand *expand, struct notes *notes, const char *id)
 {
@@ -337,8 +346,10 @@ static void append_line(struct text *text, struct logical_line *ret)
     size_t content =
         length > indent ? content_length(begin, length - indent, &ret->has_open_quote) : 0;
 
-    if (content > sizeof(ret->text) - 1 - ret->length)
+    if (content > sizeof(ret->text) - 1 - ret->length) {
         content = sizeof(ret->text) - 1 - ret->length;
+        ret->is_truncated = true;
+    }
     memcpy(ret->text + ret->length, begin, content);
     ret->length += content;
     ret->text[ret->length] = '\0';
@@ -388,6 +399,7 @@ static bool next_line(struct text *text, struct logical_line *ret)
     ret->place = (struct place){text->file, text->line + 1};
     ret->length = 0;
     ret->has_open_quote = false;
+    ret->is_truncated = false;
     append_line(text, ret);
     while (ret->has_open_quote && quote_ends(text)) {
         append_separator(ret, '\r'); /* a newline within a string */
@@ -407,6 +419,8 @@ static void remember_id(struct expand *expand, const char *id, size_t length)
             return;
     if (expand->id_count < IDS_MAX)
         expand->ids[expand->id_count++] = arena_text(expand->notes->arena, id, length);
+    else if (!expand->is_local)
+        note_refuse(expand->notes, NULL, "the @ID lines name more than %d hosts", IDS_MAX);
 }
 
 /* Returns the text after @ID or @^ID, or NULL if the line is not for this host. */
@@ -433,13 +447,13 @@ static void read_sequence(struct expand *expand, const struct place *place, cons
             line);
         return;
     }
-    while (!expand->is_too_long && sequence_next(&sequence, &expand->definitions, arena))
+    while (!is_refused(expand) && sequence_next(&sequence, &expand->definitions, arena))
         read_line(expand, place, sequence.rest);
 }
 
-static void read_file(struct expand *expand, const char *path)
+void expand_read_file(struct expand *expand, const char *path)
 {
-    const char *error;
+    const char *error = "";
     const char *text = source_read(expand->notes->arena, path, &error);
     struct included *entry = arena_alloc(expand->notes->arena, sizeof(*entry));
 
@@ -449,6 +463,8 @@ static void read_file(struct expand *expand, const char *path)
     }
     if (text != NULL)
         expand_read(expand, path, source_clean(expand->notes->arena, text));
+    else if (strcmp(error, SOURCE_TOO_LARGE) == 0)
+        note_refuse(expand->notes, &(struct place){path, 0}, "%s", error);
     else
         note_add(expand->notes, REVIEW_AT({path, 0}), "%s", error);
 }
@@ -460,10 +476,14 @@ static void read_include(struct expand *expand, const struct place *place, const
     const bool is_part = expand->tree.open != &expand->tree.root;
     struct include_files files;
 
-    include_find(expand->notes->arena, expand->directory, pattern, &files);
-    for (unsigned i = 0; i < files.count; i++)
+    include_find(expand->notes->arena, &expand->base, pattern, &files);
+    if (files.is_too_many)
+        note_refuse(expand->notes, place, "include %.200s stands for more than %d files", pattern,
+                    INCLUDE_FILES_MAX);
+    expand->line_count += include_count_choices(pattern); /* each costs a search */
+    for (unsigned i = 0; i < files.count && !is_refused(expand); i++)
         if (is_part || !include_is_same(files.paths[i], expand->given, expand->given_count))
-            read_file(expand, files.paths[i]);
+            expand_read_file(expand, files.paths[i]);
     /* In this host's own file, a wildcard without matches just means an empty directory. */
     if (files.count > 0 || (expand->is_local && strchr(pattern, '*') != NULL))
         return;
@@ -486,6 +506,19 @@ static void read_lines(struct expand *expand, const struct place *place, const c
     }
 }
 
+static void read_statement(struct expand *expand, const struct place *place, const char *line)
+{
+    const char *misprint = source_find_misprint(expand->notes->arena, line);
+
+    /* Generated text has the values of variables, which were examined with their own quotes. */
+    if (misprint != NULL && !expand->has_no_lines)
+        note_refuse(expand->notes, place, "%s", misprint);
+    else if (include_pattern(line) != NULL)
+        read_include(expand, place, include_pattern(line));
+    else
+        tree_add_line(&expand->tree, place, line);
+}
+
 static void read_expanded(struct expand *expand, const struct place *place, const char *line)
 {
     struct arena *arena = expand->notes->arena;
@@ -503,40 +536,64 @@ static void read_expanded(struct expand *expand, const struct place *place, cons
         return;
     }
     const char *replaced = replace_definitions(&expand->definitions, arena, line);
-    if (replaced != line && (strchr(replaced, '\n') != NULL || strchr("@~", replaced[0]) != NULL))
+    if (replaced == NULL)
+        note_refuse(expand->notes, place,
+                    "the line needs more than %d substitutions, or grows beyond 16 KiB",
+                    REPLACED_MAX);
+    else if (replaced != line &&
+             (strchr(replaced, '\n') != NULL || strchr("@~", replaced[0]) != NULL))
         read_lines(expand, place, replaced);
-    else if (include_pattern(replaced) != NULL)
-        read_include(expand, place, include_pattern(replaced));
     else
-        tree_add_line(&expand->tree, place, replaced);
+        read_statement(expand, place, replaced);
 }
 
 static void read_line(struct expand *expand, const struct place *place, const char *line)
 {
     line += strspn(line, " \t");
     expand->line_count += expand->depth > 0 ? 1 : 0;
-    if (expand->line_count > LINES_MAX || expand->depth > DEPTH_MAX ||
-        expand->notes->arena->is_full)
-        expand->is_too_long = true;
-    if (expand->is_too_long || *line == '\0')
+    if (expand->line_count > LINES_MAX)
+        note_refuse(expand->notes, place,
+                    "includes, definitions and sequences expand to more than %d lines", LINES_MAX);
+    if (expand->depth > DEPTH_MAX)
+        note_refuse(expand->notes, place,
+                    "includes or definitions are nested more than %d levels deep", DEPTH_MAX);
+    if (is_refused(expand) || *line == '\0')
         return;
     expand->depth++;
     read_expanded(expand, place, line);
     expand->depth--;
+    if (expand->definitions.is_full)
+        note_refuse(expand->notes, place, "there are more than %d definitions", DEFINITIONS_MAX);
+}
+
+/* Defines ${_PWD} as keepalived sees it. The path is absolute, and does not lead through /proc. */
+static void define_directory(struct expand *expand)
+{
+    const struct include_base *base = &expand->base;
+    const char *directory = "/etc/keepalived";
+    char real[PATH_MAX];
+
+    if (base->directory != NULL && base->root != NULL && base->root[0] != '\0')
+        directory = base->directory + strnlen(base->directory, strlen(base->root));
+    else if (base->directory != NULL && realpath(base->directory, real) != NULL)
+        directory = arena_text(expand->notes->arena, real, strlen(real));
+    set_definition(&expand->definitions, "_PWD", directory);
 }
 
 void expand_read(struct expand *expand, const char *name, const char *text)
 {
-    const char *directory_before = expand->directory;
+    const char *directory_before = expand->base.directory;
     struct text source = {.file = name, .at = text};
     struct logical_line line;
 
-    expand->directory = include_directory(expand->notes->arena, name);
-    set_definition(&expand->definitions, "_PWD",
-                   expand->directory != NULL ? expand->directory : "/etc/keepalived");
-    while (!expand->is_too_long && next_line(&source, &line)) {
+    expand->base.directory = include_directory(expand->notes->arena, name);
+    define_directory(expand);
+    while (!is_refused(expand) && next_line(&source, &line)) {
         line.place.line = expand->has_no_lines ? 0 : line.place.line;
+        if (line.is_truncated)
+            note_refuse(expand->notes, &line.place, "the line is longer than 16 KiB");
         read_line(expand, &line.place, line.text);
     }
-    expand->directory = directory_before;
+    expand->base.directory = directory_before;
+    define_directory(expand);
 }

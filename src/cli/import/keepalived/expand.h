@@ -21,6 +21,7 @@ struct definition {
 
 struct definitions {
     unsigned count;
+    bool is_full; /* a definition did not fit */
     struct definition all[DEFINITIONS_MAX];
 };
 
@@ -30,13 +31,12 @@ struct expand {
     const char *id;           /* host name to match @ID lines against; "" matches none */
     const char *const *given; /* the files on the command line */
     size_t given_count;
-    const char *directory; /* where includes are searched; NULL for a pipe */
+    struct include_base base;
     const struct included *included;
     struct definitions definitions;
     unsigned line_count; /* lines that expansion has produced */
     unsigned depth;
     bool is_local;            /* the file belongs to the host that import runs on */
-    bool is_too_long;         /* expansion has hit a limit */
     bool has_no_lines;        /* the text is generated, so line numbers are omitted */
     const char *ids[IDS_MAX]; /* every ID seen in @ID or @^ID */
     unsigned id_count;
@@ -44,5 +44,9 @@ struct expand {
 
 void expand_init(struct expand *expand, struct notes *notes, const char *id);
 
-/* Parses `text`, which source_clean() returned for the file `name`. */
+/* Parses `text`, which source_clean() returned for the file `name`. Past a limit, or at a
+ * misprint, it stops and calls note_refuse(). */
 void expand_read(struct expand *expand, const char *name, const char *text);
+
+/* Reads and parses a file, as `include` does. */
+void expand_read_file(struct expand *expand, const char *path);

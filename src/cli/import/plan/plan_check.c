@@ -344,8 +344,7 @@ static bool invert_check(struct plan *plan, struct plan_check *check)
 
 static void note_too_many(struct plan *plan, const char *name)
 {
-    note_add(plan->notes, &(struct note){.severity = NOTE_REVIEW},
-             "%s: not converted, because a configuration has at most %d checks.", name, CHECKS_MAX);
+    note_refuse(plan->notes, NULL, "%s exceeds the limit of %d checks", name, CHECKS_MAX);
 }
 
 static void collect_check(struct collection *all, const struct track *track,

@@ -92,8 +92,8 @@ static void convert_slot(struct plan *plan, const struct slot *slot)
     if (plan->notify_count < CONF_NOTIFIES_MAX)
         plan->notifies[plan->notify_count++] = chosen;
     else
-        note_add(plan->notes, &what, "%s: %s is not converted, because the limit is %d scripts.",
-                 vip->name, model_notify_keywords[slot->kind], CONF_NOTIFIES_MAX);
+        note_refuse(plan->notes, NULL, "%s: %s exceeds the limit of %d scripts", vip->name,
+                    model_notify_keywords[slot->kind], CONF_NOTIFIES_MAX);
 }
 
 void plan_notifies(struct plan *plan)

@@ -300,8 +300,12 @@ static void convert_routes(struct plan *plan, struct plan_vip *vip, unsigned nod
 
         if (vip_for(plan, node, instance, &route) != vip)
             continue;
-        if (!is_read || !is_allowed(plan, &route) ||
-            plan->route_count + routes.count == CONF_ROUTES_MAX) {
+        if (is_read && plan->route_count + routes.count == CONF_ROUTES_MAX) {
+            note_refuse(plan->notes, &line->place, "there are more than %d routes",
+                        CONF_ROUTES_MAX);
+            break;
+        }
+        if (!is_read || !is_allowed(plan, &route)) {
             note_add(plan->notes, &what,
                      "virtual_routes %.120s: not converted. Configure the route permanently on "
                      "every node, with its table and rules.",

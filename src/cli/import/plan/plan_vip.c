@@ -219,10 +219,10 @@ static void address_add(struct plan *plan, const struct source *source, const st
     if (is_new && plan->address_count < CONF_ADDRESSES_MAX)
         vip = vip_for(plan, source);
     if (vip < 0) {
-        note_add(plan->notes, &what,
-                 "%s: not converted, because a cluster has at most %d VIPs with %d addresses. Put "
-                 "the rest into a second cluster, with another port.",
-                 value->text, VIPS_MAX, CONF_ADDRESSES_MAX);
+        note_refuse(plan->notes, &what.place,
+                    "%s exceeds the limit of %d VIPs with %d addresses; put the rest into a second "
+                    "cluster, with another port",
+                    value->text, VIPS_MAX, CONF_ADDRESSES_MAX);
         return;
     }
     attach_instance(plan, vip, source);

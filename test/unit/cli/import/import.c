@@ -128,10 +128,10 @@ static void test_a_definition_of_itself_comes_to_an_end(void **state)
 
     (void)state;
     show(&shown, "", "$A=${A}${A}x\nb ${A}\nc");
-    assert_non_null(strstr(shown.text, ";c"));
+    assert_non_null(strstr(shown.notes.refusal, "1000 substitutions"));
     shown_free(&shown);
     show(&shown, "", "$A= \\\n$A \\\nb\n$A\n");
-    assert_true(shown.expand.is_too_long);
+    assert_non_null(strstr(shown.notes.refusal, "24 levels"));
     shown_free(&shown);
 }
 
@@ -163,13 +163,13 @@ static void test_what_is_no_sequence_is_noted_and_passed_over(void **state)
     }
 }
 
-static void test_a_sequence_without_end_is_cut(void **state)
+static void test_a_sequence_without_end_is_refused(void **state)
 {
     struct shown shown;
 
     (void)state;
     show(&shown, "", "~SEQ(I, 1000000000) a");
-    assert_true(shown.expand.is_too_long);
+    assert_non_null(strstr(shown.notes.refusal, "20000 lines"));
     shown_free(&shown);
 }
 
@@ -261,7 +261,7 @@ int main(void)
         cmocka_unit_test(test_a_definition_of_itself_comes_to_an_end),
         cmocka_unit_test(test_sequences_repeat_the_rest_of_their_line),
         cmocka_unit_test(test_what_is_no_sequence_is_noted_and_passed_over),
-        cmocka_unit_test(test_a_sequence_without_end_is_cut),
+        cmocka_unit_test(test_a_sequence_without_end_is_refused),
         cmocka_unit_test(test_words_are_split_as_keepalived_splits_them),
         cmocka_unit_test(test_a_script_becomes_a_native_check_only_if_that_means_the_same),
         cmocka_unit_test(test_values_are_numbers_seconds_and_addresses),

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: MIT
 /* Which configuration this host's keepalived reads, and the timers in it. */
 #include "import/survey.h"
+#include "import/daemons.h"
 
 #include "doctor_support.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -33,10 +35,10 @@ static void lay_program(const struct patient *patient, const char *path, const c
 
 static void assert_found(const struct patient *patient, long pid, const char *wanted)
 {
-    char file[PATH_MAX];
+    struct daemon_options options;
 
-    survey_find_file(patient->root, pid, file);
-    assert_string_equal(file, wanted);
+    daemons_read_options(patient->root, pid, &options);
+    assert_string_equal(options.file, wanted);
 }
 
 static void test_a_package_ignores_the_files_of_other_builds(void **state)
@@ -88,24 +90,75 @@ static void test_a_running_program_counts_before_the_installed_one(void **state)
     lay_program(patient, "/proc/812/exe", "/opt/ka" USUAL);
     assert_found(patient, PID, "/opt/ka" USUAL);
     lay(patient, "/proc/812/root" USUAL, OURS(""));
-    assert_found(patient, PID, "/proc/812/root" USUAL);
-    lay(patient, "/proc/812/cmdline", "--use-file=own.conf");
-    assert_found(patient, PID, "/proc/812/cwd/own.conf");
+    assert_found(patient, PID, USUAL);
 }
 
-static void test_the_last_file_option_counts_in_any_spelling(void **state)
+/* Returns the options of a keepalived with these arguments, which spaces separate. */
+static struct daemon_options start_with(const struct patient *patient, const char *arguments)
 {
-    static const char line[] = "keepalived\0-f\0/etc/a.conf\0-nf/etc/b.conf";
-    const struct patient *patient = *state;
+    struct daemon_options ret;
     char path[PATH_MAX];
 
     lay(patient, "/proc/812/cmdline", "");
     (void)snprintf(path, sizeof(path), "%s/proc/812/cmdline", patient->root);
     FILE *file = fopen(path, "we");
     assert_non_null(file);
-    assert_int_equal(fwrite(line, sizeof(line), 1, file), 1);
+    assert_true(fprintf(file, "keepalived%c", '\0') > 0);
+    for (size_t i = 0; i <= strlen(arguments); i++)
+        assert_int_not_equal(fputc(arguments[i] == ' ' ? '\0' : arguments[i], file), EOF);
     assert_int_equal(fclose(file), 0);
-    assert_found(patient, PID, "/etc/b.conf");
+    daemons_read_options(patient->root, PID, &ret);
+    return ret;
+}
+
+static void test_the_last_file_option_counts_in_any_spelling(void **state)
+{
+    static const char *const lines[] = {"-f /a -nf/b -i lb1",
+                                        "--use=/b --config-i lb1",
+                                        "--use-f /b --config-id=lb1",
+                                        "-Df/b -Dilb1",
+                                        "-Df /b  -ni lb1",
+                                        "--pid /p --new -f /b -i lb1",
+                                        "stray --use-file /b -ilb1",
+                                        "-Dfb -i other -i lb1"};
+
+    for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
+        const struct daemon_options options = start_with(*state, lines[i]);
+
+        assert_string_equal(options.file, "/b");
+        assert_string_equal(options.id, "lb1");
+    }
+}
+
+static void test_the_value_of_another_option_is_no_option(void **state)
+{
+    const struct daemon_options options =
+        start_with(*state, "-p/run/fVC.pid -g/var/logfile -Slocal0 -sfVC --vrrp_pid=/V -A -C");
+
+    assert_string_equal(options.file, USUAL);
+    assert_true(options.runs_vrrp);
+    assert_false(options.keeps_addresses);
+}
+
+static void test_flags_count_in_any_spelling(void **state)
+{
+    assert_true(start_with(*state, "-DV").keeps_addresses);
+    assert_true(start_with(*state, "--dont-release-v").keeps_addresses);
+    assert_false(start_with(*state, "--dont-release-ipvs --dont-fork -I").keeps_addresses);
+    assert_false(start_with(*state, "-nC").runs_vrrp);
+    assert_true(start_with(*state, "--check --vrrp").runs_vrrp);
+}
+
+static void test_the_includes_of_a_container_are_its_own(void **state)
+{
+    const struct patient *patient = *state;
+
+    lay(patient, "/etc/keepalived/host/a.conf", OURS(""));
+    lay(patient, "/proc/812/root" USUAL,
+        "include /etc/keepalived/host/*.conf\ninclude ${_PWD}/own/*.conf\n");
+    assert_false(survey_keepalived(patient->root, PID, &patient->doctor.conf).has_vip);
+    lay(patient, "/proc/812/root/etc/keepalived/own/a.conf", OURS(""));
+    assert_true(survey_keepalived(patient->root, PID, &patient->doctor.conf).has_vip);
 }
 
 static void test_the_name_of_the_program_counts_if_its_link_is_hidden(void **state)
@@ -158,6 +211,9 @@ int main(void)
         CHECKED(test_the_snap_prefers_its_prefix),
         CHECKED(test_a_running_program_counts_before_the_installed_one),
         CHECKED(test_the_last_file_option_counts_in_any_spelling),
+        CHECKED(test_the_value_of_another_option_is_no_option),
+        CHECKED(test_flags_count_in_any_spelling),
+        CHECKED(test_the_includes_of_a_container_are_its_own),
         CHECKED(test_the_name_of_the_program_counts_if_its_link_is_hidden),
         CHECKED(test_the_timers_are_the_longest_of_the_instances_with_our_vips),
         CHECKED(test_the_two_delays_are_kept_apart),

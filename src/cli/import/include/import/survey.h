@@ -4,7 +4,6 @@
 
 #include "conf/conf.h"
 
-#include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -28,21 +27,7 @@ struct survey {
     int64_t delay_after_boot_ms; /* vrrp_delay_after_boot, counted from the kernel's boot */
 };
 
-/*
- * Finds the configuration of the keepalived process `pid`, or the default file of the installed
- * keepalived if `pid` is 0. The file may not exist. The path leads through /proc if the process
- * sees another file under that name, as in a container.
- * `root` precedes each path that is opened, and is "" except in tests. The result lacks it.
- */
-void survey_find_file(const char *root, long pid, char ret[static PATH_MAX]);
-
-/* Finds the name that selects the @ID lines for the process `pid`, which may be 0. */
-void survey_find_id(const char *root, long pid, char ret[static NAME_MAX]);
-
-/* Returns false if the keepalived process was started only to balance load. */
-bool survey_runs_vrrp(const char *root, long pid);
-
-/* Reads the file that survey_find_file() finds. */
+/* Reads the configuration that daemons_read_options() finds for these arguments. */
 struct survey survey_keepalived(const char *root, long pid, const struct conf *conf);
 
 /* Returns true if keepalived balances load, and certainly manages no VIP of ours. */

@@ -13,14 +13,17 @@ typedef void running_visit_process(void *arg, long pid, const char *name);
 void running_each_process(const char *root, const char *const *names, running_visit_process *visit,
                           void *arg);
 
+/* Returns true if the path or name is one that keepalived's program has. */
+bool running_is_keepalived_program(const char *path);
+
+/* Returns true if the process is in this network namespace. */
+bool running_shares_network(const char *root, const char *pid);
+
 /* An option, such as {"-c", "--config"}. */
 struct running_option {
     const char *short_form;
     const char *long_form;
 };
-
-/* Returns true if the command line of a process has this option, which takes no value. */
-bool running_has_flag(const char *root, long pid, const struct running_option *flag);
 
 /* Copies the option's last value from a process's command line. Returns false if it has none. */
 bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,

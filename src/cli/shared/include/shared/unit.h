@@ -46,9 +46,6 @@ bool unit_has_job(const struct unit *unit);
 /* Returns UNIT_KEEPALIVED, or UNIT_KEEPALIVED_SNAP if that is the one which this host uses. */
 const char *unit_choose_keepalived(const char *systemctl);
 
-/* Returns true if the process is in the control group of either of those units. */
-bool unit_keepalived_has_process(long pid);
-
 /* Copies the next word of a list and advances `*at`. Returns false at the end of the list. */
 bool unit_next_word(const char **at, struct unit_word *ret);
 

@@ -17,7 +17,8 @@ static void expect_address(const char *text, bool has_note)
     struct containers all = {.notes = &notes};
     struct container_hosts hosts;
 
-    assert_null(container_read_file(&all, text, text));
+    container_read_file(&all, text);
+    assert_null(note_find_refusal(&notes));
     container_hosts_find(&all, false, &hosts);
     assert_int_equal(hosts.count, 1);
     assert_string_equal(hosts.confs[0], "vrrp_instance vip {\nstate BACKUP\npriority 150\n"

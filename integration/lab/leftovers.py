@@ -10,9 +10,9 @@ from lab import network
 
 TABLES = ("udp", "udp6", "raw", "raw6", "packet", "netlink", "unix")
 # What is meant to stay: the log is the laboratory's own, an order to drain outlives a restart, and
-# so do the last events, what a voter promised, and whether the node has held a VIP.
+# so do the last events, what a voter promised, whether the node has held a VIP, and the boot.
 KEPT = ("log", "state/drained", "state/events", "control.sock.voted", "control.sock.held",
-        "state/held")
+        "state/held", "state/boot")
 
 
 def sockets(host):

@@ -178,6 +178,11 @@ static int read_line(const char *path, char *text, size_t size)
     return length < 0 ? (int)length : 0;
 }
 
+int boot_id_read(char ret[static BOOT_ID_BYTES])
+{
+    return read_line(BOOT_ID, ret, BOOT_ID_BYTES);
+}
+
 /* Parses a decimal number that must be followed by `end`, and skips both. Refuses an overflow. */
 static bool parse_number(char **text, char end, uint64_t *ret)
 {
@@ -202,15 +207,11 @@ static bool read_voted_note(const char *path, struct abstain_note *ret)
     return parse_number(&rest, ' ', &ret->lease_ms) && parse_number(&rest, '\0', &ret->former_ms);
 }
 
-/* Atomically replaces the file that records how long this node's votes stay valid. */
-static int write_voted_note(const char *path, const struct abstain_note *note)
+int note_write(const char *path, const char *text)
 {
     char temporary[CONF_PATH_MAX + 32];
-    char text[NOTE_MAX];
 
     (void)snprintf(temporary, sizeof(temporary), "%s.new", path);
-    (void)snprintf(text, sizeof(text), VOTED_HEADER "%s %" PRIu64 " %" PRIu64 "\n", note->boot_id,
-                   note->lease_ms, note->former_ms);
     (void)unlink(temporary);
     const int fd = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
     if (fd < 0)
@@ -222,6 +223,15 @@ static int write_voted_note(const char *path, const struct abstain_note *note)
     if (result < 0)
         (void)unlink(temporary);
     return result;
+}
+
+static int write_voted_note(const char *path, const struct abstain_note *note)
+{
+    char text[NOTE_MAX];
+
+    (void)snprintf(text, sizeof(text), VOTED_HEADER "%s %" PRIu64 " %" PRIu64 "\n", note->boot_id,
+                   note->lease_ms, note->former_ms);
+    return note_write(path, text);
 }
 
 /* Removes the vote file when it cannot be updated. That is safe: without it, the next run does not
@@ -242,7 +252,7 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
     char boot_id[sizeof(note.boot_id)] = "";
 
     (void)snprintf(path, sizeof(path), "%s" VOTED_SUFFIX, control_socket);
-    int result = read_line(BOOT_ID, boot_id, sizeof(boot_id));
+    int result = boot_id_read(boot_id);
     const bool has_note = result == 0 && boot_id[0] != '\0' && read_voted_note(path, &note);
     const uint64_t abstain_ms = abstain_duration_ms(has_note ? &note : NULL, boot_id, now_ms);
     /* Add an eighth, because CLOCK_BOOTTIME may be slewed. */
@@ -269,7 +279,7 @@ bool held_begin(struct held_file *held, const char *path)
     char boot_id[BOOT_ID_BYTES];
     char text[sizeof(held->text)];
 
-    (void)read_line(BOOT_ID, boot_id, sizeof(boot_id));
+    (void)boot_id_read(boot_id);
     (void)snprintf(held->text, sizeof(held->text), HELD_HEADER "%s\n", boot_id);
     held->fd = -1;
     if (textfile_read(path, O_NOFOLLOW, text, sizeof(text)) > 0 && strcmp(text, held->text) == 0)

@@ -21,6 +21,12 @@ int control_socket_open(const char *path);
  * between could lose its own socket. */
 void control_socket_close(int fd, const char *path);
 
+/* Reads the kernel's boot id. Returns 0, or -errno with `ret` empty. */
+int boot_id_read(char ret[static BOOT_ID_BYTES]);
+
+/* Replaces a file atomically, without waiting for the disk. Returns 0 or -errno. */
+int note_write(const char *path, const char *text);
+
 /* A file that records how long the votes cast by earlier runs may remain valid. Without it, a node
  * does not vote until the longest possible lease has passed [SPEC R99]. Times are in ms of
  * CLOCK_BOOTTIME. */

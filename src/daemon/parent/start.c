@@ -11,12 +11,14 @@
  *   children      starts each child with its descriptors and privileges
  *   child         one supervised process
  *   keys          the cluster key, and the engine's keyring
+ *   boot          tells a boot from any other start
  *   run_dir       the control socket, and the notes for the next run beside it
  *   systemd       sd_notify(3), and the unit's --groups step
  *   options       the command line
  */
 #include "parent.h"
 
+#include "boot.h"
 #include "leftovers.h"
 
 #include "common/clock.h"
@@ -291,18 +293,31 @@ static int load_votes(struct ipc_setup *setup)
     return error;
 }
 
-/* A container's runtime directory is often a tmpfs, which a restart empties. So the note is in
- * state_dir there, if pause_tolerance needs it. */
-static bool has_held_since_boot(struct parent *parent)
+/* Finds out what has happened since the host booted. Every run leaves a note on whether it has held
+ * a VIP. A container's runtime directory is often a tmpfs, which a restart empties, so that note is
+ * in state_dir there, if pause_tolerance needs it. */
+static void load_boot(struct parent *parent)
 {
-    const struct conf *conf = &parent->setup->conf;
+    struct ipc_setup *setup = parent->setup;
+    const struct conf *conf = &setup->conf;
+    char boot_id[BOOT_ID_BYTES];
     char path[CONF_PATH_MAX + 16];
+    struct boot_signs signs = {.boot_id = boot_id,
+                               .now_ns = clock_now_ns(),
+                               .is_in_container = (setup->deployment & IPC_IN_CONTAINER) != 0};
 
-    if ((parent->setup->deployment & IPC_IN_CONTAINER) != 0 && conf->pause_tolerance_ns != 0)
+    if (signs.is_in_container && conf->pause_tolerance_ns != 0)
         (void)snprintf(path, sizeof(path), "%s/held", conf->state_dir);
     else
         (void)snprintf(path, sizeof(path), "%s.held", conf->control_socket);
-    return held_begin(&parent->held_file, path);
+    (void)boot_id_read(boot_id);
+    signs.has_new_run_dir = access(path, F_OK) < 0;
+    signs.has_held = held_begin(&parent->held_file, path);
+    setup->is_booting = signs.has_held ? 0 : 1;
+    setup->booted_ns = boot_begin(conf->state_dir, &signs);
+    if (setup->booted_ns == signs.now_ns && conf->startup_delay_ns != 0)
+        log_info("the host has booted: this node claims no VIP for %.1f s (startup_delay)",
+                 (double)conf->startup_delay_ns / 1e9);
 }
 
 /* Adds the VIPs' interfaces and the state saved by earlier runs. Returns 0 or -1. */
@@ -327,7 +342,7 @@ static int complete_setup(struct parent *parent)
     setup->drained_vips = drained.vips;
     setup->drained_since_ms = drained.since_ms;
     setup->epoch = epoch_file_read(drained.directory, setup->conf.state_dir);
-    setup->is_booting = has_held_since_boot(parent) ? 0 : 1;
+    load_boot(parent);
     return load_votes(setup);
 }
 

@@ -33,6 +33,7 @@ struct ipc_setup {
     uint32_t drained_vips;    /* one bit per drained VIP */
     int64_t drained_since_ms; /* ms since 1970; 0 if not drained */
     uint64_t retry_ns;        /* when the wait for a duplicate node ends (CLOCK_BOOTTIME), or 0 */
+    uint64_t booted_ns;       /* the first start after a reboot (CLOCK_BOOTTIME), or 0 */
     uint64_t abstain_ns;      /* how long a vote of an earlier run may remain valid */
     uint32_t epoch;           /* the highest epoch saved by an earlier run [SPEC E1] */
     struct ipc_forgotten forgotten; /* removed nodes, saved by earlier runs */

@@ -42,6 +42,7 @@ ExecStart=/usr/bin/python3 -m http.server -d /etc/keepalived 80
 [Install]
 WantedBy=vg.target
 """
+FORCE = ("-e", "vipgossip_force=true")
 NOTIFY = """notify_master "/bin/systemctl start web"
 # notify_backup "/bin/systemctl stop web"
 notify_stop "/bin/sh /etc/keepalived/stop.sh"
@@ -290,15 +291,21 @@ def assert_rolled_back(pair, result):
     assert is_served(pair)
 
 
-def test_a_service_that_notify_stop_stops_is_rolled_back_after_a_warning(pair):
+def test_notify_scripts_stop_the_playbook_before_it_changes_anything(pair):
     start_keepalived(pair, notify=NOTIFY)
-    result = pair.play("from-keepalived", inventory=pair.vary(
+    result = pair.play("from-keepalived")
+    assert result.code != 0 and result.changed() == {}, result.text
+    included = "/etc/keepalived/conf.d/notify.conf"
+    assert f"on n1 has notify scripts ({included}:1, {included}:3)" in result.text
+    assert "vipgossip migrate" in result.text and " ".join(FORCE) in result.text
+    assert units(pair) == on_both(pair, "keepalived")
+
+
+def test_a_service_that_notify_stop_stops_is_rolled_back(pair):
+    start_keepalived(pair, notify=NOTIFY)
+    result = pair.play("from-keepalived", *FORCE, inventory=pair.vary(
         vipgossip_vips=[{"name": "web", "address": VIP, "service": "web.service"}]))
     assert_rolled_back(pair, result)
-    early = result.text.partition("Stop keepalived on the other hosts")[0]
-    included = "/etc/keepalived/conf.d/notify.conf"
-    assert f"on n1 has notify scripts ({included}:1, {included}:3)" in early
-    assert "vipgossip migrate" in early
 
 
 def test_a_unit_that_stops_with_keepalived_runs_again_although_its_check_is_slow(pair):
@@ -326,7 +333,7 @@ def test_neither_a_slow_start_nor_a_service_that_was_down_is_rolled_back(pair):
         host.path("etc/systemd/system/resolver.service").write_text(RESOLVER)
         host.run("start", "resolver")
         assert host.run("is-active", "resolver").strip() == "active"
-    result = pair.play("from-keepalived", inventory=pair.vary(
+    result = pair.play("from-keepalived", *FORCE, inventory=pair.vary(
         vipgossip_vips=[{"name": "web", "address": VIP, "priorities": {"n2": 250},
                          "service": ["web.service", "broken.service"]},
                         {"name": "cross", "address": CROSS}],
@@ -359,7 +366,7 @@ def test_a_module_in_the_login_folder_is_not_imported(pair):
 def play_with_a_failing_standby(pair, inventory=None):
     """Causes a rollback, without the minute that the playbook waits for a service."""
     after_the_switch(pair, lambda: pair.hosts["n2"].run("stop", "vipgossipd"))
-    return pair.play("from-keepalived", "-e", "vipgossip_wait=2", inventory=inventory)
+    return pair.play("from-keepalived", *FORCE, "-e", "vipgossip_wait=2", inventory=inventory)
 
 
 def test_a_rollback_restores_what_it_has_stopped_and_repeats_no_job(pair):
@@ -596,6 +603,38 @@ def test_without_a_running_keepalived_the_installed_one_decides(tmp_path, instal
     assert reader["find_default_file"]("0", str(tmp_path)) == expected
 
 
+@pytest.mark.parametrize("options,expected", [
+    ("--use=/a.conf", "/a.conf"), ("--dont-fork --use-f /a.conf --config-i lan", "/a.conf"),
+    ("-f /b.conf -Df/a.conf", "/a.conf"), ("-Dfa.conf", "/usr/a.conf"),
+    ("-p/run/f.pid -g/var/logfile --vrrp_pid /run/v.pid", ETC)])
+def test_the_file_option_counts_in_any_spelling(tmp_path, options, expected):
+    reader = runpy.run_path(str(ansible.ROLE / "files/read_keepalived.py"))
+    (tmp_path / "wait").write_text("read line\n")
+    with subprocess.Popen(["/bin/sh", tmp_path / "wait", *options.split()], cwd="/usr",
+                          stdin=subprocess.PIPE) as process:
+        wait_until(pathlib.Path(f"/proc/{process.pid}/cmdline").read_text)
+        assert reader["find_file"](str(process.pid), str(tmp_path)) == expected
+
+
+def test_the_playbook_reads_only_the_units_own_file_and_stops_in_doubt(pair):
+    start_keepalived(pair)
+    host = pair.hosts["n1"]
+    own = host.path("etc/systemd/system/keepalived.service.d/own.conf")
+    shell(host, f"""sed 's,include .*,notify_fault /bin/true,' {ETC} >/etc/own.conf
+        cp /bin/sh /opt/keepalived
+        systemd-run -u other --uid nobody /opt/keepalived -c 'sleep 600; :' x -f /etc/own.conf""")
+    try:
+        assert pair.play("from-keepalived", "--check").code == 0
+        own.write_text("[Service]\nType=forking\nPIDFile=/run/keepalived.pid\nExecStart=\n"
+                       "WorkingDirectory=/etc\nExecStart=/usr/sbin/keepalived -f own.conf\n")
+        shell(host, "systemctl daemon-reload; systemctl restart keepalived")
+        result = pair.play("from-keepalived", "--check")
+        assert result.code != 0 and "on n1 may have notify scripts" in result.text, result.text
+    finally:
+        own.unlink(missing_ok=True)
+        shell(host, "systemctl stop other; systemctl daemon-reload")
+
+
 def shell(host, script):
     done = host.call("sh", "-ec", script)
     assert done.returncode == 0, done.stdout
@@ -638,8 +677,9 @@ def test_an_init_script_is_disabled_on_a_stopped_backup_and_the_way_back_starts_
     with init_script(pair, "keepalived"):
         pair.hosts["n2"].run("stop", "keepalived")  # as after a run that was cut short
         result = pair.play("from-keepalived")
-        assert result.code == 0, result.text
         assert "on n1 has notify scripts (/etc/own.conf:" in result.text
+        result = pair.play("from-keepalived", *FORCE)
+        assert result.code == 0, result.text
         for host in pair.hosts.values():
             assert "disabled" in host.run("is-enabled", "keepalived").split()
         way_back = re.findall(r"To go back to keepalived instead, .*", result.text)[0]

@@ -2,19 +2,22 @@
 """Looks at keepalived's processes and their configuration. Runs on the hosts.
 
 `notify` prints FILE:LINE for each notify script of keepalived.service.
-`delay` prints its startup delay as a duration, if it has one.
+`delay` prints its startup delay as a duration, if it has one. Both fail if it is not certain which
+file keepalived reads.
 `outside ADDRESS...` prints how to stop each keepalived that may take one of the addresses, and that
 would keep running if keepalived.service were stopped.
 """
+import getopt
 import glob
 import ipaddress
 import os
 import re
 import shlex
+import string
 import subprocess
 import sys
 import time
-from typing import Iterator, List, Optional, Set, Tuple
+from typing import Dict, Iterator, List, Optional, Set, Tuple
 
 # FILE:LINE and the line's words, or None for a file that cannot be read.
 Line = Tuple[str, Optional[List[str]]]
@@ -36,9 +39,10 @@ NOTIFY = re.compile(r"notify(_(master|backup|fault|stop|deleted|master_rx_lower_
 STARTUP_DELAY = re.compile(r"\bvrrp_(?:startup_delay|delay_after_boot) \"?(\d*\.?\d+)")
 STARTUP_DELAY_MAX_SECONDS = 3600
 ADDRESS_BLOCK = re.compile(r"\bvirtual_ipaddress(?:_excluded)?\s*\{([^}]*)")
-USE_FILE = re.compile(r"\0(?:-[a-zA-Z]*?f\0?|--use-file[=\0])([^\0]+)")
-ONLY_CHECK = re.compile(r"\0(-[a-zA-Z]*C[a-zA-Z]*|--check)\0")
-VRRP = re.compile(r"\0(-[a-zA-Z]*P[a-zA-Z]*|--vrrp)\0")
+# keepalived's short options that need a value, and its long options that matter here.
+VALUE_LETTERS = "ASbcfiprsu"
+LONG_OPTIONS = {"use-file=": "-f", "vrrp": "-P", "check": "-C"}
+CAP_NET_ADMIN = 1 << 12
 INCLUDE = re.compile(r"include[rmwba]?")
 WORD = re.compile(r'"[^"]*"|[#!].*|[^\s"#!]+')
 
@@ -82,7 +86,8 @@ def read_lines(root: str, path: str, seen: Set[str]) -> Iterator[Line]:
         # Leaves out a comment, and a condition such as `@HOST`.
         words = [word for word in WORD.findall(line) if word[0] not in "#!@"]
         if len(words) > 1 and INCLUDE.fullmatch(words[0]):
-            for pattern in expand_braces(os.path.join(os.path.dirname(path), words[1].strip('"'))):
+            name = words[1].strip('"').replace("${_PWD}", os.path.dirname(path))
+            for pattern in expand_braces(os.path.join(os.path.dirname(path), name)):
                 if "$" in pattern:
                     yield pattern, None
                 for included in sorted(glob.glob(root + pattern)):
@@ -113,10 +118,31 @@ def find_default_file(pid: str, root: str) -> str:
     return found[0] if found else ETC_FILE
 
 
+def read_options(pid: str) -> Dict[str, str]:
+    """Returns the last value of each option on a command line, by its short name."""
+    letters = "".join(letter + ":" * (letter in VALUE_LETTERS) for letter in string.ascii_letters)
+    # Python's getopt knows no optional values, and stops at a long option that it does not know.
+    words = [re.sub(f"^(-[^-{VALUE_LETTERS}]*?[Mgt]).*", r"\1", word)
+             for word in read(f"/proc/{pid}/cmdline").split("\0")[1:]
+             if not word.startswith("--")
+             or any(name.startswith(word[2:].partition("=")[0]) for name in LONG_OPTIONS)]
+    short = {"--" + name.rstrip("="): letter for name, letter in LONG_OPTIONS.items()}
+    return {short.get(name, name): value
+            for name, value in getopt.gnu_getopt(words, letters, list(LONG_OPTIONS))[0]}
+
+
+def runs_vrrp(pid: str) -> bool:
+    options = read_options(pid)
+    return "-P" in options or "-C" not in options
+
+
+def find_file(pid: str, root: str) -> str:
+    path = read_options(pid).get("-f") or find_default_file(pid, root)
+    return os.path.join("/", read_link(f"/proc/{pid}/cwd"), path)
+
+
 def read_configuration(pid: str, root: str) -> List[Line]:
-    options = USE_FILE.findall(read(f"/proc/{pid}/cmdline"))
-    path = os.path.join("/", options[-1]) if options else find_default_file(pid, root)
-    return list(read_lines(root, path, set()))
+    return list(read_lines(root, find_file(pid, root), set()))
 
 
 def may_be_one_of(word: str, addresses: List[str]) -> bool:
@@ -129,8 +155,7 @@ def may_be_one_of(word: str, addresses: List[str]) -> bool:
 
 def may_take(pid: str, addresses: List[str]) -> bool:
     """Returns False for a keepalived that only balances load, or that has other addresses."""
-    options = read(f"/proc/{pid}/cmdline")
-    if ONLY_CHECK.search(options) and not VRRP.search(options):
+    if not runs_vrrp(pid):
         return False
     lines = [words for _, words in read_configuration(pid, f"/proc/{pid}/root")]
     text = "\n".join(" ".join(words) for words in lines if words)
@@ -139,14 +164,30 @@ def may_take(pid: str, addresses: List[str]) -> bool:
         for block in ADDRESS_BLOCK.findall(text) for entry in block.splitlines() if entry.strip())
 
 
+def read_status(pid: str, key: str) -> str:
+    found = re.search(rf"\n{key}:\s*(\w+)", read(f"/proc/{pid}/status"))
+    return found.group(1) if found else ""
+
+
+def shares(pid: str, namespace: str) -> bool:
+    return read_link(f"/proc/{pid}/ns/{namespace}") == read_link(f"/proc/self/ns/{namespace}")
+
+
+def is_keepalived(pid: str) -> bool:
+    return bool(KEEPALIVED_PROGRAM.fullmatch(os.path.basename(read_link(f"/proc/{pid}/exe"))))
+
+
+def list_ancestors(pid: str) -> List[str]:
+    parent = read_status(pid, "PPid")
+    return [parent, *list_ancestors(parent)] if parent else []
+
+
 def list_daemons() -> List[str]:
-    """Returns the main process of each keepalived in this network namespace."""
-    network = read_link("/proc/self/ns/net")
-    pids = {pid for pid in os.listdir("/proc") if pid.isdigit()
-            and KEEPALIVED_PROGRAM.fullmatch(os.path.basename(read_link(f"/proc/{pid}/exe")))
-            and read_link(f"/proc/{pid}/ns/net") == network}
-    return sorted((pid for pid in pids if pids.isdisjoint(
-        re.findall(r"\nPPid:\s*(\d+)", read(f"/proc/{pid}/status")))), key=int)
+    """Returns the parent process of each keepalived that may add addresses. A program that any
+    user has merely named keepalived may not."""
+    return [pid for pid in sorted(filter(str.isdigit, os.listdir("/proc")), key=int)
+            if is_keepalived(pid) and not any(map(is_keepalived, list_ancestors(pid)))
+            and int(read_status(pid, "CapEff") or "0", 16) & CAP_NET_ADMIN and shares(pid, "user")]
 
 
 def get_unit_of(pid: str) -> str:
@@ -154,15 +195,33 @@ def get_unit_of(pid: str) -> str:
     return found.group() if found else ""
 
 
-def find_main_process() -> str:
-    """Looks into the unit first, because systemd may not know an init script's main process."""
-    unit = get_property(KEEPALIVED, "Id")
-    return next((pid for pid in list_daemons() if get_unit_of(pid) == unit),
-                get_property(KEEPALIVED, "MainPID"))
+def find_own_daemons() -> List[str]:
+    """Returns the keepalived of the unit. systemd may not know an init script's main process. A
+    running unit without a keepalived of its own may have started root's in a container."""
+    unit, main = get_property(KEEPALIVED, "Id"), get_property(KEEPALIVED, "MainPID")
+    daemons = list(filter(runs_vrrp, list_daemons()))
+    own = [pid for pid in daemons
+           if get_unit_of(pid) == unit or (main != "0" and main in (pid, *list_ancestors(pid)))]
+    if own or get_property(KEEPALIVED, "ActiveState") != "active":
+        return own
+    return [pid for pid in daemons if read_status(pid, "Uid") == "0" and shares(pid, "net")]
+
+
+def read_own_configuration() -> List[Line]:
+    """Reads the files as the running keepalived sees them, or else the default file."""
+    daemons = find_own_daemons()
+    if not daemons:
+        return read_configuration("0", "")
+    if len(daemons) > 1:
+        sys.exit("several keepalived daemons are running")
+    pid, root = daemons[0], f"/proc/{daemons[0]}/root"
+    if not os.path.isfile(root + find_file(pid, root)):
+        sys.exit(f"the file that keepalived (pid {pid}) was started with cannot be found")
+    return read_configuration(pid, root)
 
 
 def find_scripts() -> Iterator[str]:
-    for place, words in read_configuration(find_main_process(), ""):
+    for place, words in read_own_configuration():
         if words and any(NOTIFY.fullmatch(word) and before in ("{", "}")
                          for before, word in zip(["{"] + words, words)):
             yield place
@@ -170,7 +229,7 @@ def find_scripts() -> Iterator[str]:
 
 def find_startup_delay() -> Iterator[str]:
     """keepalived's two delays overlap, so the longer one counts."""
-    lines = [words for _, words in read_configuration(find_main_process(), "") if words]
+    lines = [words for _, words in read_own_configuration() if words]
     seconds = max((float(found) for words in lines
                    for found in STARTUP_DELAY.findall(" ".join(words))), default=0)
     if seconds > 0:
@@ -197,7 +256,7 @@ def advise_stopping(pid: str) -> str:
 
 
 def list_outsiders(addresses: List[str]) -> List[str]:
-    daemons = list_daemons()
+    daemons = [pid for pid in list_daemons() if shares(pid, "net")]
     if get_property(KEEPALIVED, "ActiveState") in ("active", "activating", "reloading"):
         # These units stop when keepalived.service is stopped: the unit itself, whose Id differs if
         # keepalived.service is an alias, and those with PartOf=, BindsTo= or Requires= on it.

@@ -13,14 +13,20 @@
   failed_when: false
   when: __vipgossip_old_runs
 
-- name: Warn about scripts that will no longer run
-  ansible.builtin.debug:
+- name: Refuse to drop notify scripts
+  ansible.builtin.fail:
     msg: >-
-      WARNING: keepalived on {{ inventory_hostname }} has notify scripts
-      ({{ __vipgossip_notify.stdout_lines | join(', ') }}). This playbook does not convert them, so
-      they will not run when a VIP moves. To keep them, use 'vipgossip import' and
-      'vipgossip migrate' instead, as docs/KEEPALIVED.md describes.
-  when: __vipgossip_notify.stdout | default('') | length > 0
+      keepalived on {{ inventory_hostname }} {{ __vipgossip_found if __vipgossip_notify.rc == 0
+      else __vipgossip_unknown }}. This playbook does not convert them, so they would not run when a
+      VIP moves. To keep them, use 'vipgossip import' and 'vipgossip migrate' instead, as
+      docs/KEEPALIVED.md describes. To drop them, add -e vipgossip_force=true.
+  vars:
+    __vipgossip_found: has notify scripts ({{ __vipgossip_notify.stdout_lines | join(', ') }})
+    __vipgossip_unknown: may have notify scripts ({{ __vipgossip_notify.stderr | default('') }})
+  when:
+    - __vipgossip_old_runs
+    - __vipgossip_notify.rc != 0 or __vipgossip_notify.stdout | length > 0
+    - not vipgossip_force | bool
 
 - name: Read keepalived's startup delay
   ansible.builtin.command:

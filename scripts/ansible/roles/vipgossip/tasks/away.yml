@@ -8,14 +8,7 @@
     - not vipgossip_witness | bool
     - not __vipgossip_before.drain.node
   block:
-    # Without --wait, connections get 30 s, which covers the time until drain.yml extends it.
-    - name: Drain the node
-      ansible.builtin.command:
-        argv: "{{ __vipgossip_ask + ['drain'] }}"
-      changed_when: true
-      failed_when: false  # the next task repeats the order, and reports what fails
-
-    - name: Wait for the VIPs to move
+    - name: Drain the node, and wait for the VIPs to move
       ansible.builtin.command:
         argv: "{{ __vipgossip_ask + ['drain', '--wait', '1s'] }}"
       register: __vipgossip_away

@@ -14,7 +14,7 @@
   ansible.builtin.include_tasks: away.yml
 
 # Before maintenance of the host, which would end them.
-- name: Wait for the node's connections to close
+- name: Wait for the node's kept connections to close
   ansible.builtin.command:
     argv: "{{ __vipgossip_ask + ['drain', '--wait', vipgossip_drain_wait] }}"
   register: __vipgossip_ended
@@ -28,4 +28,4 @@
 - name: Report the remaining connections
   ansible.builtin.debug:
     var: __vipgossip_ended.stdout_lines
-  when: __vipgossip_ended.stdout | default('') is search('connections still (open|here)')
+  when: __vipgossip_ended.stdout | default('') is search('connections (still open|left behind)')

@@ -106,6 +106,18 @@ def test_connections_live_on_while_the_daemon_of_a_drained_node_is_replaced(serv
 
 
 @timing.sensitive()
+def test_a_drain_of_one_vip_keeps_the_connections_of_its_group(make_cluster):
+    other, keys = "10.77.0.101", {"group": "g", "keep_connections": "10m"}
+    cluster = serve(make_cluster(2, vip={"web": keys, "api": {"address": [other], **keys}}))
+    cluster.wait_holder("n1", other)
+    one = lab.Talk(cluster.net.hosts[network.CLIENT].ns, other)
+    cluster.closers.append(one.close)
+    assert cluster["n1"].tool("drain", "--vip", "web").returncode == 0
+    cluster.wait_holder("n2", other)
+    assert lost([one]) == []
+
+
+@timing.sensitive()
 def test_a_vip_moves_also_while_the_process_that_keeps_connections_is_frozen(served):
     one = talk(served)
     os.kill(keeping(served["n1"]), signal.SIGSTOP)

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: MIT
-"""Where keep_connections is not set, every move is plain, and only a drain keeps connections."""
+"""Where keep_connections is not set, every move is plain."""
 import contextlib
 import functools
-import json
 import os
 import socket
 import subprocess
@@ -11,7 +10,7 @@ import time
 
 import pytest
 
-from lab import config, network, safety, timing
+from lab import config, network, timing
 from lab import moves as lab
 from lab.moves import RESET, lost, waiting
 
@@ -35,7 +34,11 @@ def reload_n1(moves, changes):
 
 
 def plain_moves(moves):
-    """Moves the VIP in each way that is planned but no drain. Yields the new holder."""
+    """Moves the VIP in each way that is planned. Yields the new holder."""
+    for name, order, holder in (("n1", ["drain"], "n2"), ("n1", ["undrain"], "n1"),
+                                ("n2", ["take"], "n2"), ("n2", ["take", "--release"], "n1")):
+        assert moves.cluster[name].tool(*order).returncode == 0
+        yield holder
     moves.cluster["n1"].stop_cleanly()
     yield "n2"
     moves.cluster.start("n1")
@@ -182,72 +185,42 @@ def test_an_idle_connection_outlives_an_upgrade(moves, wait):
     assert lost(talks) == []
 
 
-@pytest.mark.root("rewrite packets")
+@pytest.mark.parametrize("wait", [[], ["--wait", "5m"]], ids=["at_once", "with_a_wait"])
 @timing.sensitive()
-def test_a_drain_keeps_connections_for_30_s_and_through_an_undrain(moves):
+def test_a_drain_that_leaves_connections_behind_names_the_setting(moves, wait):
     talks = [moves.talk(vip) for vip in lab.VIPS]
-    assert moves.cluster["n1"].tool("drain").returncode == 0
-    moves.wait_count("n1", 2)
-    assert 20_000 < moves.status("n1")["ends_ms"] <= 30_000
-    assert lost(talks) == []
-    moves.move("n1")
-    assert lost(talks) == []
-
-
-@pytest.mark.root("rewrite packets")
-@timing.sensitive()
-def test_a_drain_keeps_connections_for_its_wait_and_then_resets_the_busy_ones(moves):
-    talks = [moves.talk(vip) for vip in lab.VIPS]
-    chatter, download = lab.Chatter([moves.talk()]), lab.Download(moves.talk())
-    begin = time.monotonic()
-    done = moves.cluster["n1"].tool("drain", "--wait", "2s", "--json")
-    assert time.monotonic() - begin >= 2 and chatter.wrong == []
-    assert done.returncode == 0 and json.loads(done.stdout)["vips"][0]["connections_left"] == 4
-    assert waiting(talks, 1.5) == ["nothing"] * 2
-    assert not download.thread.is_alive()
+    moves.talk(ns=moves.ns("n1"))  # no setting would keep this one
+    done = moves.cluster["n1"].tool("drain", *wait)
+    assert (done.returncode, done.stdout.splitlines()[1:]) == (0, [
+        "web: held by n2", "web: open connections left behind: 2; for a proxy or a web server, "
+                           "set keep_connections to let them finish"])
     assert [talk.ask() for talk in talks] == [RESET] * 2
-    moves.cluster.wait_until(lambda: chatter.wrong, "the busy client notices", 2)
-    assert chatter.stop() == [("n1", RESET)]
+
+
+@timing.sensitive()
+def test_a_drain_that_leaves_no_connection_behind_does_not_name_the_setting(moves):
+    node = moves.cluster["n1"]
+    assert node.tool("drain", "--wait", "10s").stdout == "n1 is drained\nweb: held by n2\n"
+    moves.move("n1")
+    moves.talk()
+    moves.cluster["n2"].tool("undrain")
+    assert moves.cluster["n2"].tool("take", "--wait", "10s").returncode == 0
+    moves.cluster.wait_until(lambda: moves.status("n1")["left_behind"] == 1, "n1 has counted")
+    assert node.tool("drain", "--wait", "10s").stdout == "n1 is drained\nweb: held by n2\n"
+
+
+@pytest.mark.root("rewrite packets")
+@timing.sensitive()
+def test_the_setting_of_the_old_holder_decides_until_a_reload_removes_it(moves):
+    reload_n1(moves, {"vip": {"web": {"keep_connections": "10m"}}})
+    talks = [moves.talk(vip) for vip in lab.VIPS]
+    assert "keep_connections" not in moves.cluster["n1"].tool("drain").stdout
+    moves.wait_holder("n2")
+    lab.outlast_window()
+    assert lost(talks) == []
+    reload_n1(moves, {})
     for name in moves.names:
         wait_clean(moves, name)
-
-
-@pytest.mark.root("rewrite packets")
-@timing.sensitive()
-def test_a_further_drain_extends_the_time_on_both_nodes(moves):
-    talk, node = moves.talk(), moves.cluster["n1"]
-    with subprocess.Popen([node.programs / "vipgossip", "drain", "--socket", node.socket,
-                           "--wait", "2s"], stdout=subprocess.DEVNULL) as first:
-        moves.wait_count("n1", 1)
-        assert node.tool("drain").returncode == 0
-        assert first.wait(10) == 0
-    assert waiting([talk], 1) == ["nothing"] and lost([talk]) == []
-
-
-@pytest.mark.root("rewrite packets")
-@timing.sensitive()
-def test_a_drain_of_one_vip_keeps_the_connections_of_its_group(make_cluster):
-    other = "10.77.0.101"
-    cluster = make_cluster(2, vip={"web": {"group": "g"}, "db": {"address": [other], "group": "g"}})
-    cluster.closers.append(lab.Server(cluster.net.hosts["n1"].ns, "n1", lab.PORT).close)
-    cluster.start()
-    cluster.settle("n1")
-    cluster.wait_holder("n1", other)
-    with contextlib.closing(lab.Talk(cluster.net.hosts[network.CLIENT].ns, other)) as talk:
-        assert cluster["n1"].tool("drain", "--vip", "web").returncode == 0
-        cluster.wait_holder("n2", other)
-        assert lost([talk]) == []
-
-
-@pytest.mark.root("rewrite packets")
-@safety.critical()
-def test_stopping_a_drained_node_ends_its_connections_and_leaves_nothing(moves):
-    talks = [moves.talk(vip) for vip in lab.VIPS]
-    assert moves.cluster["n1"].tool("drain").returncode == 0
-    moves.wait_count("n1", 2)
-    moves.cluster["n1"].stop_cleanly()
-    assert lab.parking(moves.ns("n1")) == lab.kept(moves.ns("n1")) == NOTHING
-    time.sleep(0.6)  # the holder forwards for so long, in case the record is late
     assert [talk.ask() for talk in talks] == [RESET] * 2
 
 

@@ -82,7 +82,7 @@ def test_an_haproxy_pair_moves_its_vip_for_a_fault_of_the_holder_alone(site):
     proxies = start_haproxy_pair(pair, 0)
     holder, other = pair.roles()
     block_backends(pair, f"ip saddr {ADDRESSES[holder]} tcp dport 8080 reject with tcp reset")
-    pair.wait(lambda: pair.cluster.holders(VIP) == [other], "the VIP follows the backends")
+    pair.wait(lambda: pair.cluster.holders(VIP) == {other}, "the VIP follows the backends")
     assert pair.ask("curl", "-s", "-m", "2", "--noproxy", "*", VIP) == "served"
     pair.client.ns.run("nft", "flush ruleset")
     assert pair.roles() == [other, holder]

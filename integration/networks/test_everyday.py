@@ -31,8 +31,8 @@ def test_a_cluster_starts_healthy_and_fails_over(make_site, net, address, mode, 
 def test_a_drain_keeps_connections_or_resets_them_behind_a_filter(make_site, net, address, mode,
                                                                   keys):
     """Port security drops the packets that the new holder forwards (docs/CONNECTIONS.md)."""
-    consent = {"keep_connections": "1m", "allow_two_servers": True} if mode == "quorum" else {}
-    site = make_site(net, address, mode=mode, **keys, **consent).start()
+    consent = {"allow_two_servers": True} if mode == "quorum" else {}
+    site = make_site(net, address, mode=mode, keep_connections="1m", **keys, **consent).start()
     for name in ("n1", "n2"):
         site.cluster.closers.append(moves.Server(site.net.hosts[name].ns, name, moves.PORT).close)
 

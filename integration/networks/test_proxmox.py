@@ -11,6 +11,7 @@ from lab.profiles import proxmox, router
 
 pytestmark = [pytest.mark.long, pytest.mark.root("rewrite packets")]
 NODES = ("n1", "n2")
+KEEPS = {"keep_connections": "1m"}
 both_firewalls = pytest.mark.parametrize("firewall", [proxmox.Firewall, proxmox.GuestFirewall],
                                          ids=["datacenter", "guests"])
 both_placements = pytest.mark.parametrize("together", [(), NODES], ids=["apart", "together"])
@@ -26,9 +27,10 @@ def serve(site):
 
 @pytest.fixture
 def make_guests(make_site):
-    """Makes a running pair."""
-    def make(profile, address=sites.VIP, **web):
-        return serve(make_site([profile, router.Router()], address, **web))
+    """Makes a running pair, with keep_connections unless its moves are to be plain."""
+    def make(profile, address=sites.VIP, is_plain=False, **web):
+        keys = web if is_plain else {**KEEPS, **web}
+        return serve(make_site([profile, router.Router()], address, **keys))
 
     return make
 
@@ -117,7 +119,7 @@ def test_the_end_of_an_idle_connection_arrives_if_invalid_packets_pass(make_gues
 def test_a_plain_move_resets_clients_if_invalid_packets_pass(make_guests, address, allow_invalid):
     """The hypervisor forgets the connection when the new holder's reset crosses its first bridge,
     and finds the reset invalid on the second."""
-    site = make_guests(proxmox.Firewall(allow_invalid=allow_invalid), address)
+    site = make_guests(proxmox.Firewall(allow_invalid=allow_invalid), address, is_plain=True)
     talks = connect(site)
     site.cluster["n1"].stop_cleanly()
     site.wait_served("n2")
@@ -151,7 +153,7 @@ def test_a_rule_for_the_source_of_the_test_is_enough(make_guests, address):
 
 def test_guests_without_ipv4_keep_connections(make_cluster):
     cluster = make_cluster(2, profiles=[proxmox.GuestFirewall()],
-                           vip={"web": {"address": [sites.VIP6]}})
+                           vip={"web": {"address": [sites.VIP6], **KEEPS}})
     for name in NODES:
         host = cluster.net.hosts[name]
         host.ns.run("ip", "-4", "addr", "flush", "dev", "eth0")
@@ -210,7 +212,8 @@ def test_guests_are_healthy_and_fail_over(make_site, firewall, address, mode):
 @sites.both_families
 @pytest.mark.two_holders("the kernel of a host without power")
 def test_tickle_wakes_a_guest_if_invalid_packets_pass(make_guests, address):
-    site = make_guests(proxmox.GuestFirewall(allow_invalid=True), address, tickle=True)
+    site = make_guests(proxmox.GuestFirewall(allow_invalid=True), address, is_plain=True,
+                       tickle=True)
     talks = [talk for _ in range(10) for talk in connect(site)]
     time.sleep(3)  # the holder sends the standby its list about once a second
     site.power_off("n1")

@@ -26,7 +26,8 @@ def start_swarm(cluster, root):
     for name, engine in engines.items():
         engine.import_root(root, pool.IMAGE)
         cluster[name].write_config(config.merge(cluster.config, {"pool": {"lan": {
-            "address": [f"{MAPPED}-{PLAIN}"], "docker_socket": str(engine.socket)}}}))
+            "address": [f"{MAPPED}-{PLAIN}"], "docker_socket": str(engine.socket),
+            "keep_connections": "1m"}}}))
     return lab_engine.Swarm(engines, ["n1"])
 
 

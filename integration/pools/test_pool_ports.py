@@ -259,7 +259,7 @@ def test_a_frozen_or_killed_daemon_sends_nobody_to_another_service(make_pool, vi
 @pytest.mark.root("rewrite packets")
 @timing.sensitive()
 def test_a_drain_keeps_connections_and_udp_clients_follow(make_pool, vip):
-    cluster = make_pool(2)
+    cluster = make_pool(2, keep_connections="1m")
     n1, n2, outside = cluster["n1"], cluster["n2"], cluster.outside
     first = run(n1, "web1", 2, vip)
     cluster.wait_holder("n1", vip)
@@ -355,7 +355,7 @@ def test_tickle_wakes_the_idle_clients_of_a_mapped_port(make_pool):
 
 
 @long
-@pytest.mark.parametrize("keep", ["0s", None])
+@pytest.mark.parametrize("keep", ["0s", None, "1m"])
 def test_a_drain_leaves_no_client_on_a_node_hanging(make_pool, keep):
     cluster = make_pool(2, **({"keep_connections": keep} if keep else {}))
     n1, n2 = cluster["n1"], cluster["n2"]

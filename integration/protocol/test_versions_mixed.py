@@ -75,7 +75,7 @@ def assert_no_difference(cluster):
 def test_no_move_has_two_holders_and_status_reports_no_difference(mixed, programs, first, rest,
                                                                   nodes, mode):
     checks = {"up": {"exec": ["/bin/true"], "timeout": "5s"},
-              "prefer": {"interface": "eth0", "weight": -20}}
+              "prefer": {"interface": "eth0", "weight": -20, "interval": "200ms"}}
     cluster = mixed(nodes, settings={"check": checks}, web={"mode": mode})
     n1, n2 = cluster["n1"], cluster["n2"]
 
@@ -146,6 +146,7 @@ def test_a_full_record_is_no_difference_and_each_vip_moves_once(mixed):
     pytest.param({"group": "all", "fail_open": False}, id="group_no_fail_open"),
     pytest.param({"preempt_delay": "never", "fail_open": False}, id="delay_no_fail_open")])
 def test_a_drain_moves_every_vip_and_keeps_its_connections(mixed, keys):
+    keys = {**keys, "keep_connections": "1m"}
     cluster = mixed(3, web=keys, other={"address": [OTHER_VIP], **keys})
     talks = {address: connect(cluster, address) for address in (lab.VIP, OTHER_VIP)}
     assert cluster["n1"].tool("drain").returncode == 0
@@ -155,6 +156,15 @@ def test_a_drain_moves_every_vip_and_keeps_its_connections(mixed, keys):
         assert talk.ask() == "n1"
         assert cluster.dual_ms(address) < 5
         assert cluster.max_gap_ms(address) < 500
+
+
+@pytest.mark.root("keep connections")
+def test_without_keep_connections_the_release_of_the_drained_node_decides(mixed, first):
+    cluster = mixed(2, web={})
+    talk = connect(cluster)
+    assert cluster["n1"].tool("drain").returncode == 0
+    assert_serves_alone(cluster, "n2")
+    assert talk.ask() == ("n1" if first == OLD else moves.RESET)
 
 
 @pytest.mark.parametrize("late, serving", [("n1", "n2"), ("n2", "n1")])

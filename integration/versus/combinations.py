@@ -13,6 +13,7 @@ from versus.steps import (
     end_container, fix_service, forget_arp, forwarding, freeze, from_now, ip, kill, power_off,
     reload, signal_container, start, start_container, stop, take, undrain, wait)
 
+# Without keep_connections, only 1.6.6 keeps connections in a drain, so the drains here set it.
 Situation = functools.partial(model.Situation, baselines=(KEEPALIVED, PREVIOUS),
                               needs_previous=True)
 
@@ -60,7 +61,8 @@ PAUSES = [
               [*snapshot("n1", stop("n2"), start("n2")), wait(6), forget_arp(), wait(3)], "n1",
               baselines=()),
     Situation("drain-beside-paused-standby", "The holder is drained while the next node is paused.",
-              [*snapshot("n2", drain("n1")), RECOVERY], "n2", nodes=3, settings=TOLERANT),
+              [*snapshot("n2", drain("n1")), RECOVERY], "n2", nodes=3,
+              settings={**TOLERANT, **KEEPS}),
     Situation("stop-beside-paused-standby", "The holder stops while its only standby is paused.",
               [*snapshot("n2", stop("n1")), RECOVERY], "n2", settings=TOLERANT),
     Situation("tolerance-is-removed", "A reload removes pause_tolerance. Then the holder dies.",
@@ -83,7 +85,8 @@ BLOCKED_PORTS = [
               forwarding("n2-cable", False), power_off("n2"), RECOVERY], "n1",
              baselines=(PREVIOUS,)),
     TwoPaths("drain-beside-blocked-standby", "The next node's port blocks. The holder is drained.",
-             [forwarding("n2", False), wait(1), drain("n1"), RECOVERY], "n3", nodes=3),
+             [forwarding("n2", False), wait(1), drain("n1"), RECOVERY], "n3", nodes=3,
+             settings=KEEPS),
     TwoPaths("stop-beside-blocked-standby", "The next node's port blocks. The holder stops.",
              [forwarding("n2", False), wait(5), stop("n1"), RECOVERY], "n3", nodes=3),
     TwoPaths("take-on-blocked-standby", "An operator moves the VIP to a node whose port blocks.",
@@ -93,7 +96,8 @@ BLOCKED_PORTS = [
              nodes=3, check_weight=0),
     TwoPaths("gateway-reboots", "The gateway is away for 6 s, during which the holder is drained.",
              [forwarding(BACKEND, False), wait(4), drain("n1"), wait(2), forwarding(BACKEND, True),
-              wait(4)], "n2", setup=[add_backend(), ip("nodes", f"route add default via {APP}")]),
+              wait(4)], "n2", setup=[add_backend(), ip("nodes", f"route add default via {APP}")],
+             settings=KEEPS),
     TwoPaths("switch-reboots-with-two-paths", "Both nodes lose the carrier of the VIP's link.",
              [carrier("n1 n2", False), wait(3), carrier("n1 n2", True), wait(12)], "n1"),
     # keepalived's n1 has not claimed by then. With either release, clients lose a second.
@@ -111,7 +115,8 @@ CHECKS_AND_MOVES = [
                wait(3), after_check("n2"), break_service("n2"), wait(12)], "n1",
               check_weight=-150, preempt_delay_s=6),
     Situation("drain-to-busy-standby", "The holder is drained. The standby's check takes 0.7 s.",
-              [delay_checks("n2", 0.7), wait(4), *SWITCHOVER], "n2", check_weight=0),
+              [delay_checks("n2", 0.7), wait(4), *SWITCHOVER], "n2", check_weight=0,
+              settings=KEEPS),
     Situation("drain-is-undone-at-once", "With keep_connections, three drains end after 20 ms.",
               [*[drain("n1"), wait(0.02), undrain("n1"), wait(2)] * 3, RECOVERY], "n1",
               settings=KEEPS),
@@ -124,7 +129,7 @@ CHECKS_AND_MOVES = [
                wait(10)], "n2", nodes=3, settings=QUORUM),
     Situation("webhook-is-unreachable", "The webhook hangs. A drain, a restart and a power cut.",
               [drain("n1"), wait(2), undrain("n1"), wait(5), stop("n1"), start("n1"), wait(6),
-               *POWER_CUT], "n2", settings=DEAD_WEBHOOK),
+               *POWER_CUT], "n2", settings={**DEAD_WEBHOOK, **KEEPS}),
     Situation("last-node-restarts-with-webhook", "The webhook hangs. The last daemon restarts.",
               [stop("n2"), wait(2), stop("n1"), start("n1"), RECOVERY], "n1",
               settings=DEAD_WEBHOOK),

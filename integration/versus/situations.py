@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: MIT
 """Situations beside keepalived. In each, n1 holds the VIP and serves all clients at first."""
+import dataclasses
+
+from lab import config
 from versus.model import BACKEND, HEALTH_URL, PORT, VIP, Clients, Situation, Step
 from versus.steps import (
     add_backend, add_clients, after_check, after_heartbeat, answers_arp_first, bind_service, boot,
@@ -405,3 +408,15 @@ BLOCKED_PORTS = [
 
 ALL = (PLANNED_MOVES + ONE_SERVER + HEALTH_CHECKS + ELECTIONS + ADDRESSES + OPERATIONS
        + WHO_CAN_SERVE + BLOCKED_PORTS)
+
+# Kept connections could harm the clients in these, so they also run with keep_connections.
+ALSO_KEPT = """
+    switchover switchover-ipv6 two-switchovers routed-vip route-follows-vip published-port
+    switch-rewrites-dscp port-security nat-router-goes-away nat-to-another-port nat-from-the-vip
+    nat-outgoing route-follows-another-vip earlier-routing-rule smaller-mtu proxy-connects-from-vip
+    neighbour-misses-the-move check-fails-after-move first-address port-redirect
+    outgoing-connections service-bound-to-vip firewall-reload-after-move hardened-hosts""".split()
+ALL += [dataclasses.replace(one, name=f"{one.name}-kept",
+                            summary=f"{one.summary} With keep_connections.",
+                            settings=config.merge(one.settings, KEEPS))
+        for one in ALL if one.name in ALSO_KEPT]

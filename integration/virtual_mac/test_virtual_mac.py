@@ -96,7 +96,7 @@ def assert_no_conflict(cluster, *names):
 @pytest.mark.main_path
 @timing.sensitive()
 def test_a_router_that_pins_the_mac_address_follows_moves_and_a_failover(make_cluster):
-    moves = lab.Moves(make_cluster, mac=MAC)
+    moves = lab.Moves(make_cluster, mac=MAC, keep_connections="1m")
     cluster = moves.cluster
     far = pin(moves)
     wait_verified(cluster, "n1", {"n2", "n3"})

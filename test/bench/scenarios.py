@@ -485,15 +485,15 @@ def connections(subject_class, _phase):
     without and with the rules for that. Only vipgossip does it."""
     if subject_class.label != "vipgossip":
         return {}
-    with running(subject_class) as subject, contextlib.ExitStack() as stack:
+    with running(subject.VipgossipKeeping) as pair, contextlib.ExitStack() as stack:
         for name in ("n1", "n2"):
-            stack.callback(moves.Server(subject.net.hosts[name].ns, name, moves.PORT).close)
-        talk = moves.Talk(subject.net.hosts[network.CLIENT].ns, subject.addresses[0])
+            stack.callback(moves.Server(pair.net.hosts[name].ns, name, moves.PORT).close)
+        talk = moves.Talk(pair.net.hosts[network.CLIENT].ns, pair.addresses[0])
         stack.callback(talk.close)
-        direct, without = talking(talk), opening(subject, "n1")
-        subject.nodes["n1"].tool("drain")
-        subject.settle("n2")
-        passed_on, with_rules = talking(talk), opening(subject, "n2")
+        direct, without = talking(talk), opening(pair, "n1")
+        pair.nodes["n1"].tool("drain")
+        pair.settle("n2")
+        passed_on, with_rules = talking(talk), opening(pair, "n2")
         if talk.ask() != "n1":
             raise RuntimeError("the connection was not kept")
         return {"answer_us_direct": direct[0], "answer_us_passed_on": passed_on[0],

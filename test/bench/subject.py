@@ -248,6 +248,12 @@ class VipgossipTickle(Vipgossip):
     vip_keys = {"tickle": True}
 
 
+class VipgossipKeeping(Vipgossip):
+    """A former holder keeps serving its connections."""
+
+    vip_keys = {"keep_connections": "10m"}
+
+
 class VipgossipQuorum(Vipgossip):
     """The same in mode quorum, with the default lease."""
 

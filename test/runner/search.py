@@ -16,7 +16,8 @@ UNEXPLAINED = "unexplained"
 BLOCKING = ("two-holders", CRASH, "outage")
 CLASSES = (*BLOCKING, "minor", "judge")
 CLASSES_BY_RULE = {CRASH: (CRASH,), "S1": ("two-holders", "judge")}
-LINE = re.compile(r"(\d+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S.*)")
+HEADING = re.compile(r"(\S+) (\S+):\s+\S")
+COMMAND = re.compile(r"vipgossip-sim --seed (\d+) ")
 
 
 @dataclasses.dataclass
@@ -34,6 +35,13 @@ class Search:
     def summary(self) -> str:
         return (f"{self.histories:,} of {self.wanted:,} histories from seed {self.first_seed}; "
                 f"violations found: {len(self.found)}, remaining: {len(self.failing)}")
+
+
+@dataclasses.dataclass
+class Cause:
+    """A paragraph of the list."""
+    text: str = ""  # "RULE CLASS: CAUSE"
+    seeds: list[str] = dataclasses.field(default_factory=list)
 
 
 def read() -> Search | None:
@@ -57,27 +65,50 @@ def is_complete() -> bool:
     return search is not None and search.histories >= search.wanted
 
 
+def causes() -> list[Cause]:
+    ret: list[Cause] = []
+    for line in tree.entries_of(FAILED_SEEDS):
+        command = COMMAND.match(line)
+        if not ret or (ret[-1].seeds and not command):
+            ret.append(Cause())
+        if command:
+            ret[-1].seeds.append(command[1])
+        else:
+            ret[-1].text += f"{line} "
+    return ret
+
+
 def listed() -> set[str]:
-    return {" ".join(line.split()[:2]) for line in tree.entries_of(FAILED_SEEDS)}
+    """Returns "SEED RULE" for each violation in the list."""
+    return {f"{seed} {cause.text.partition(' ')[0]}" for cause in causes() for seed in cause.seeds}
 
 
-def objection_to(line: str, search: Search) -> str | None:
-    """Returns why this line of the list blocks the release, or None."""
-    if not (fields := LINE.fullmatch(line)):
-        return f"expected SEED RULE CLASS TEST CAUSE: {line}"
-    seed, rule, kind, test, _ = fields.groups()
+def is_tested(seed: str) -> bool:
+    """Returns whether a test names the seed."""
+    name = re.compile(rf"(?i)\bseed {seed}\b")
+    return any(name.search(path.read_text("utf-8"))
+               for pattern in ("sim/CMakeLists.txt", "trace/**/*.story", "unit/**/*.c")
+               for path in (tree.ROOT / "test").glob(pattern))
+
+
+def objection_to(cause: Cause) -> str | None:
+    """Returns why this paragraph of the list blocks the release, or None."""
+    heading = HEADING.match(cause.text)
+    if not heading or not cause.seeds:
+        return f"expected 'RULE CLASS: CAUSE', and then a command for each seed: {cause.text}"
+    rule, kind = heading.groups()
     allowed = CLASSES_BY_RULE.get(rule, CLASSES)
     if kind not in allowed:
-        return f"seed {seed} needs a cause, and one of the classes {', '.join(allowed)}"
-    if kind in BLOCKING and f"{seed} {rule}" in search.failing:
-        return f"seed {seed} is of class {kind}, and is not fixed"
-    if kind in BLOCKING and not (tree.ROOT / test).is_file():
-        return f"seed {seed} is of class {kind}, and names no file with its test"
+        return f"seed {cause.seeds[0]} needs a cause, and one of the classes {', '.join(allowed)}"
+    if kind in BLOCKING:
+        return f"seed {cause.seeds[0]} is of class {kind}; fix it, and move it into a test"
     return None
 
 
 def objections(search: Search) -> list[str]:
-    """A violation needs its line even if the seed now passes: any change may alter a history."""
-    unlisted = [f"seed {one} is not listed" for one in sorted(set(search.found) - listed())]
-    return unlisted + [objection for line in tree.entries_of(FAILED_SEEDS)
-                       if (objection := objection_to(line, search))]
+    """A seed that passes now is not known to be fixed, because any change may alter a history. It
+    leaves the list only for a test that names it."""
+    unlisted = [one for one in sorted(set(search.found) - listed())
+                if one in search.failing or not is_tested(one.split()[0])]
+    return ([f"seed {one} is not listed, nor fixed and named by a test" for one in unlisted] +
+            [objection for cause in causes() if (objection := objection_to(cause))])

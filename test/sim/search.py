@@ -4,7 +4,7 @@
 
 Usage: PYTHONPATH=test search.py VIPGOSSIP-SIM MINUTES [JUNIT-FILE]
 A release has one range of seeds. Each run first repeats the seeds that have failed, and then goes
-on where the last one stopped. Each violation gets a line in failed.txt. Exit 1 if that list blocks
+on where the last one stopped. Each violation is added to failed.txt. Exit 1 if that list blocks
 the release, or if no history of a complete search exercised some feature.
 """
 import collections
@@ -62,9 +62,9 @@ def note_violation(state: search.Search, output: str) -> None:
         state.found.append(violation)
     if violation not in search.listed():
         path = tree.ROOT / search.FAILED_SEEDS
-        lines = path.read_text("utf-8").splitlines()
-        lines.append(f"{violation} {search.UNEXPLAINED} - vipgossip-sim {arguments_of(seed)}")
-        tree.replace(path, "\n".join(lines) + "\n")
+        heading = f"{violation.split()[1]} {search.UNEXPLAINED}: {found[3]}"
+        tree.replace(path, f"{path.read_text('utf-8')}\n{heading}\n"
+                           f"  vipgossip-sim {arguments_of(seed)}\n")
 
 
 def repeat_failing(state: search.Search, program: str) -> None:

@@ -61,8 +61,12 @@ class Search(unittest.TestCase):
         (self.root / str(FIRST)).unlink()
 
     def explain(self, text):
-        self.write(search.FAILED_SEEDS, f"{FIRST} {text}\n")
+        self.write(search.FAILED_SEEDS, f"{text}\n  vipgossip-sim --seed {FIRST} --runs 1\n")
         return self.objections()
+
+    def move_to_a_test(self):
+        self.write(search.FAILED_SEEDS, "")
+        self.write("test/unit/new.c", f"/* Found with seed {FIRST}. */")
 
     def objections(self):
         return "; ".join(search.objections(search.read()))
@@ -89,29 +93,36 @@ class Search(unittest.TestCase):
 
     def test_a_fix_costs_the_failing_seeds_and_a_few_new_ones(self):
         self.violate("S8")
-        self.explain("S8 outage test/unit/new.c a cause")
+        self.explain("S8 outage: a cause")
         self.assertEqual((self.search(), self.ran()), (1, [0]))
         self.fix()
+        self.move_to_a_test()
         self.assertEqual((self.search(), self.ran()), (0, [0, 4, 5]))
 
     def test_a_small_violation_may_stay_once_it_is_explained(self):
         self.violate("S6")
         self.assertEqual(self.ran(), [0, 1, 2, 3])
         self.assertIn("needs a cause", self.objections())
-        self.assertIn("expected SEED", self.explain("S6 minor -"))
-        self.assertIn("is not listed", self.explain("S8 minor - another rule"))
-        self.assertFalse(self.explain("S6 minor - a cause"))
-        self.assertFalse(self.explain("S6 judge - a cause"))
+        self.assertIn("expected 'RULE", self.explain("S6 minor:"))
+        self.assertIn("is not listed", self.explain("S8 minor: another rule"))
+        self.assertFalse(self.explain("S6 minor: a cause"))
+        self.assertFalse(self.explain("S6 judge: a cause"))
         self.assertEqual(self.search(), 0)
 
     def test_a_serious_violation_needs_a_fix_and_a_test(self):
         self.violate("S8")
         for kind in ("two-holders", "crash", "outage"):
-            self.assertIn("is not fixed", self.explain(f"S8 {kind} test/unit/new.c a cause"))
+            self.assertIn("fix it", self.explain(f"S8 {kind}: a cause"))
+        self.move_to_a_test()
+        self.assertIn("is not listed", self.objections())
         self.fix()
         self.assertEqual(self.search(), 0)
-        self.assertFalse(self.objections())
-        self.assertIn("names no file", self.explain("S8 outage - a cause"))
+
+    def test_seeds_share_a_cause(self):
+        self.write(search.FAILED_SEEDS, "# a comment\n\nS6 minor: a cause\nof two lines\n"
+                   "  vipgossip-sim --seed 1 --runs 1\n  vipgossip-sim --seed 2 --runs 1\n\n"
+                   "S8 judge: another\n  vipgossip-sim --seed 3 --runs 1\n")
+        self.assertEqual(search.listed(), {"1 S6", "2 S6", "3 S8"})
 
     def test_a_violation_that_vanishes_still_needs_its_cause(self):
         self.violate("S8")
@@ -122,12 +133,12 @@ class Search(unittest.TestCase):
 
     def test_two_holders_in_mode_quorum_are_never_minor(self):
         self.violate("S1")
-        self.assertIn("classes two-holders, judge", self.explain("S1 minor - a cause"))
+        self.assertIn("classes two-holders, judge", self.explain("S1 minor: a cause"))
 
     def test_a_crash_is_never_the_judges_fault(self):
         rules = pathlib.Path(__file__).with_name("judge.h").read_text()
         self.violate(*rules.partition("X(ASSERTED,")[2].split('"')[1:4:2])
-        self.assertIn("classes crash", self.explain("crash judge - a cause"))
+        self.assertIn("classes crash", self.explain("crash judge: a cause"))
 
     def test_a_feature_that_no_history_exercised_fails(self):
         self.write("features", "feature pools drawn in 1, exercised in 0\n")

@@ -359,7 +359,7 @@ def test_the_way_back_works_with_a_connection_open(make_hosts, order):
     prepare(hosts)
     finish(cluster, hosts, {VIP: "n1"})
     for host in hosts:
-        host.shell("sed -i /^....keep_connections/s/0s/10m/ /etc/vipgossip/vipgossip.conf")
+        host.shell("sed -i '/^vip /a keep_connections = 10m' /etc/vipgossip/vipgossip.conf")
         host.shell("vipgossip reload")
     with cluster["n1"].host.ns.inside():
         server = socket.create_server(("", 8000))

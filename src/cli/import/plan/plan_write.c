@@ -204,11 +204,6 @@ static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip 
     write_preemption(plan, out, vip);
     if (vip->refresh_s > 0)
         write_duration(plan, out, "    announce_refresh", vip->refresh_s * 1000);
-    write_comment(out, "    ",
-                  "As with keepalived, connections end when the VIP moves. Remove the next line to "
-                  "let them finish during 'vipgossip drain', if the service tolerates two servers "
-                  "at once: a web server does, a message broker or a database does not.");
-    write_setting(out, "keep_connections", "0s");
     for (unsigned i = 0; i < plan->notify_count; i++)
         if (&plan->vips[plan->notifies[i].vip] == vip)
             write_notify(out, &plan->notifies[i]);

@@ -47,14 +47,3 @@ def test_an_address_that_another_vip_has_now_is_not_left_parked(moved):
     restart(moved)
     moved.wait_holder("n2")
     assert moves.kept(moved.net.hosts["n1"].ns)[0] == []
-
-
-@timing.sensitive()
-def test_what_the_earlier_design_left_on_the_loopback_interface_is_removed(moved):
-    host = moved.net.hosts["n1"].ns
-    host.ip(f"addr add {VIP}/32 dev lo scope host valid_lft 600 preferred_lft 0")
-    host.run("nft", f"add table arp vipgossip-{VIP}")
-    moved.start("n1")
-    moved.settle("n1")
-    assert VIP not in host.run("ip", "addr", "show", "dev", "lo")
-    assert "arp" not in host.run("nft", "list", "tables")

@@ -79,6 +79,7 @@ def planned_move(cluster):
     client = cluster.net.hosts[network.CLIENT].ns
     servers = [moves.Server(cluster.net.hosts[name].ns, name, moves.PORT) for name in NODES]
     step("Switchover: a client downloads from n1 over one TCP connection, and n1 is drained")
+    say("The VIP has keep_connections, which suits a web server or a proxy.")
     download = moves.Download(moves.Talk(client, VIP))
     assert download.goes_on(), "the download does not start"
     for order, holder in ("drain", "n2"), ("undrain", "n1"):
@@ -221,7 +222,7 @@ def main():
     try:
         outside = leave_host_network()
         step("Three hosts (n1, n2, n3) and a client, as network namespaces on one bridge")
-        cluster = lab_cluster.Cluster(3, services=True)
+        cluster = lab_cluster.Cluster(3, services=True, vip={"web": {"keep_connections": "10m"}})
         say(f"n1 10.77.0.1   n2 10.77.0.2   n3 10.77.0.3   client 10.77.0.200   VIP {VIP}")
         begin(cluster)
         if "--stay" in sys.argv[1:]:

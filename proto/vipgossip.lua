@@ -101,6 +101,7 @@ field(ProtoField.uint32, "record.take", "Take of a VIP (twice its number, plus 1
 field(ProtoField.uint32, "record.pause", "Part of X that tolerates a pause (ms)")
 field(ProtoField.uint64, "record.contact", "Contact of a VIP (neighbour, flags, reach)", base.HEX)
 field(ProtoField.uint32, "record.traits", "Traits (1: has a webhook)", base.HEX)
+field(ProtoField.uint32, "record.delay", "Delay of a VIP (seconds, unaffected, kind)", base.HEX)
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")
 
@@ -480,6 +481,9 @@ local function dissect_record(outer, tree)
         end
         if elements > 19 then
             add_integer(cursor, subtree, "record.traits")
+        end
+        for _ = 1, elements > 20 and cursor:array(0, vips) or 0 do
+            add_integer(cursor, subtree, "record.delay")
         end
         if numbers.node == UInt64(outer.tvb(8, 4):uint())
                 and numbers.incarnation ~= outer.tvb(16, 8):uint64() then

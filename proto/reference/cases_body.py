@@ -11,7 +11,7 @@ LONG = 2**64 - 1
 NO_SWARM = [0, 0, []]
 NO_LINK = [0, 0, 0]
 BEFORE_PAUSE = [NO_SWARM, NO_LINK, 0, bytes(12), 0, 0, 0, []]  # elements 9 to 16 of a record
-ALL_OPTIONAL = [*BEFORE_PAUSE, 0, [], 0]
+ALL_OPTIONAL = [*BEFORE_PAUSE, 0, [], 0, []]
 MAC = 0x02005E1000FF
 SWARM = {"availability": 1, "word": 2, "index": 4711, "exceptions": [7, LONG]}
 
@@ -122,7 +122,7 @@ def growth():
     yield _pass("elements appended to a record", ["F6"],
                 _changed(lambda all_: all_ + ALL_OPTIONAL + tail))
     yield _pass("a record of 64 elements", ["F6"],
-                _changed(lambda all_: all_ + ALL_OPTIONAL + [0] * 44))
+                _changed(lambda all_: all_ + ALL_OPTIONAL + [0] * 43))
     yield _pass("elements appended to what is said of a swarm", ["F6", "F7"],
                 _changed(lambda all_: all_ + [[*NO_SWARM, *tail]]))
     yield _pass("elements appended to what is said of a link", ["F6", "F8"],
@@ -419,6 +419,7 @@ def understanding():
     yield from _pauses()
     yield from _contacts()
     yield from _traits()
+    yield from _delays()
 
 
 def _pauses():
@@ -439,6 +440,17 @@ def _traits():
         yield _pass(f"traits: {name}", ["F3"], with_traits(value))
     for value in (2**32, None):
         yield _fail(f"traits: {value}", ["F3"], with_traits(value))
+
+
+def _delays():
+    def with_delays(value):
+        return _changed(lambda all_: [*all_, *BEFORE_PAUSE, 0, [], 0, value])
+
+    for name, value in (("none", []), ("20 s after a boot", [16 * 20 + 1]),
+                        ("only other VIPs' checks fail", [8]), ("the highest", [2**20 - 1])):
+        yield _pass(f"delays: {name}", ["F10"], with_delays(value))
+    for value in (0, [2**20], [None], [1] * 33):
+        yield _fail(f"delays: {value}"[:30], ["F10"], with_delays(value))
 
 
 def _contacts():

@@ -264,7 +264,7 @@ def more_of_relays():
     yield story
     story = Story("what later versions append is verified and relayed with the rest", ["F2", "F6"])
     longer = pack(records.elements(own_record("swarm-3", seq=30))
-                  + [[0, 0, []], [0, 0, 0], 1, bytes(12), 0, 0, 0, [], 0, [], 0]
+                  + [[0, 0, []], [0, 0, 0], 1, bytes(12), 0, 0, 0, [], 0, [], 0, []]
                   + [b"later", [1, None]])
     story.receives(peer.seal(other.signed(longer, 77)))
     story.knows({"swarm-3": {"seq": 30}})

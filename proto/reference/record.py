@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Records: spec/wire.md, F1 to F9. A record is a dict; its keys stand in the tables below."""
+"""Records: spec/wire.md, F1 to F10. A record is a dict; its keys stand in the tables below."""
 from keys import TOKEN_BYTES
 from packing import U64_MAX, Malformed, Reader, pack
 
@@ -15,6 +15,7 @@ MAC_GROUP = 2**40
 CONTACT_MAX = 2**40 - 1
 CONTACT_UNUSED = 0x80
 TRAIT_WEBHOOK = 1
+DELAY_MAX = 2**20 - 1
 
 # (key, least, most), in the order of the elements.
 RECORD_NUMBERS = (
@@ -126,8 +127,15 @@ def _decode_contacts(reader, record):
         vip.update({"contact": contact} if contact else {})
 
 
+def _decode_delays(reader, record):
+    """[SPEC F10]"""
+    for vip in record["vips"][:reader.array(0, len(record["vips"]))]:
+        delay = reader.integer(0, DELAY_MAX)
+        vip.update({"delay": delay} if delay else {})
+
+
 def decode(data):
-    """[SPEC F3] to [SPEC F9]. Raises Malformed."""
+    """[SPEC F3] to [SPEC F10]. Raises Malformed."""
     reader = Reader(data)
     listed = len(RECORD_NUMBERS) + 2
     count = reader.array(listed, ELEMENTS_MAX)
@@ -163,7 +171,9 @@ def decode(data):
         _decode_contacts(reader, record)
     if count > listed + 10:
         record.update({"has_webhook": 1} if reader.integer(0, ID_MAX) & TRAIT_WEBHOOK else {})
-        reader.skip(count - listed - 11)
+    if count > listed + 11:
+        _decode_delays(reader, record)
+        reader.skip(count - listed - 12)
     if not reader.at_end():
         raise Malformed("something follows the record")
     if len({vip["vip"] for vip in record["vips"]}) != len(record["vips"]):
@@ -211,8 +221,11 @@ def _appended(record):
     if "pause_ms" in record:
         appended += [_per_vip(record, "take"), record["pause_ms"]]
         contacts = _per_vip(record, "contact")
-        if record.get("has_webhook"):
-            return [*appended, contacts, TRAIT_WEBHOOK]
+        traits = TRAIT_WEBHOOK if record.get("has_webhook") else 0
+        if delays := _per_vip(record, "delay"):
+            return [*appended, contacts, traits, delays]
+        if traits:
+            return [*appended, contacts, traits]
         return [*appended, contacts] if contacts else appended
     if record.get("has_takes"):
         return [*appended, _per_vip(record, "take")]

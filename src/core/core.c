@@ -56,6 +56,7 @@
  *   suspicion       failure detection: probe rounds and deaths
  *
  * election/: which node should hold a VIP
+ *   delay           whether this node may claim or preempt yet, and why not
  *   dissent         whether this node has the same addresses for a VIP as the cluster
  *   take            VIPs that an operator has moved to a node
  *   spread          shares the VIPs evenly among equal nodes
@@ -91,6 +92,7 @@
 #include "detection/reach.h"
 #include "detection/suspicion.h"
 #include "dispatch.h"
+#include "election/delay.h"
 #include "election/dissent.h"
 #include "election/recovery.h"
 #include "election/shared_failure.h"
@@ -151,6 +153,7 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     core->beat.measured_at = mono_sub(now, (BEAT_MEASURE_EVERY - 1) * slow_ns);
     vip_reload(core, &all);
     take_reload(core, &all);
+    delay_reload(core, &all);
     health_reload(core, &all, false);
     recovery_reload(core, &all);
     swarm_init(core);
@@ -210,6 +213,7 @@ static struct mono other_deadline(const struct core *core)
     deadline = mono_min(deadline, conflict_deadline(core));
     deadline = mono_min(deadline, shared_failure_deadline(core));
     deadline = mono_min(deadline, recovery_deadline(core));
+    deadline = mono_min(deadline, delay_deadline(core));
     deadline = mono_min(deadline, verify_deadline(core));
     deadline = mono_min(deadline, linkprobe_deadline(core));
     deadline = mono_min(deadline, leftover_deadline(core));
@@ -347,6 +351,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     conflict_step(core);
     linkprobe_step(core);
     leftover_step(core);
+    delay_note_results(core);
     start_step(core, timer);
     electorate_step(core);
     bool changed = core->dirty;
@@ -358,6 +363,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
         dissent_step(core);
         tenancy_step(core);
         take_step(core);
+        delay_step(core);
         own_compose(core);
         if (recovery_step(core))
             own_compose(core);

@@ -9,6 +9,7 @@
 #include "conflicts/verify.h"
 #include "detection/reach.h"
 #include "detection/suspicion.h"
+#include "election/delay.h"
 #include "election/spread.h"
 #include "election/take.h"
 #include "health/health.h"
@@ -66,7 +67,7 @@ static void start_delays(struct core *core, uint64_t recovered_checks)
 {
     for (uint8_t vip = 0; recovered_checks != 0 && vip < core->config.vip_count; vip++)
         if ((health_checks(core, vip) & recovered_checks) != 0)
-            vip_start_delay(core, vip);
+            delay_start(core, vip);
 }
 
 static void handle_drain(struct core *core, const struct event *event)
@@ -88,7 +89,7 @@ static void handle_check(struct core *core, const struct event *event)
     if (outcome == HEALTH_RECOVERED)
         start_delays(core, BIT(check));
     else if (outcome == HEALTH_UNSTEADY)
-        vip_prolong_delays(core, check);
+        delay_prolong(core, check);
 }
 
 static void handle_link_probe(struct core *core, const struct event *event)
@@ -103,7 +104,7 @@ static void handle_reach(struct core *core, const struct event *event)
 {
     presence_note_frame(core, core_node_index(core, event->reach.peer));
     EACH_BIT (vip, reach_handle(core, event)) {
-        vip_start_delay(core, vip);
+        delay_start(core, vip);
         vip_announce_again(core, vip); /* the clients may have missed that this node holds it */
     }
 }

@@ -9,6 +9,7 @@
 #include "conflicts/verify.h"
 #include "detection/reach.h"
 #include "detection/suspicion.h"
+#include "election/delay.h"
 #include "election/dissent.h"
 #include "election/recovery.h"
 #include "election/take.h"
@@ -107,6 +108,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     tenancy_reload(core, reload);
     dissent_reload(core, reload);
     take_reload(core, reload);
+    delay_reload(core, reload);
     voter_configure(core);
     lease_reload(core, reload);
     vip_reload(core, reload);

@@ -121,6 +121,7 @@ struct core {
     uint64_t cut_off; /* bitmask of VIPs that this node leaves to a node that reaches their link */
 
     /* Written by: election */
+    struct delay delays[VIPS_MAX];
     struct dissent dissents[VIPS_MAX];
     struct take takes[VIPS_MAX];
     struct recovery recoveries[VIPS_MAX];

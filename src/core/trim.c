@@ -44,6 +44,8 @@ static void omit_for_any_link(struct core *core)
                                        .foreign_mac = MAC_MAX,
                                        .unreached_holder = UINT32_MAX,
                                        .other_mac = MAC_MAX};
+    for (uint8_t left = draft->vip_count; left > 0 && !fits(core); left--)
+        draft->vips[left - 1].delay = (struct record_delay){0};
     draft->has_pause = fits(core);
     for (uint8_t left = draft->vip_count; left > 0 && !fits(core); left--)
         draft->vips[left - 1].assigned = ASSIGNED_UNKNOWN;

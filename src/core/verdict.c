@@ -149,6 +149,11 @@ static bool is_unhealthy(const struct core *core, uint8_t vip, uint8_t node)
     return fails_general_check(core, node) || members_entry(core, node, vip)->unhealthy != 0;
 }
 
+static bool awaits_startup(const struct record_vip *entry)
+{
+    return entry->delay.kind == DELAY_BOOTED;
+}
+
 /* Returns why a candidate that is no ready standby cannot serve. */
 static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint8_t node)
 {
@@ -168,6 +173,8 @@ static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint
         return CAUSE_DRAINED;
     if (is_unhealthy(core, vip, node))
         return CAUSE_UNHEALTHY;
+    if (awaits_startup(entry))
+        return CAUSE_STARTUP_DELAY;
     /* A node that reports itself ready has its container or role, and lacks only the votes. */
     if (entry->ready != VIP_READY_NO && !tenancy_competes(entry, tenancy_owner(core, vip, 0)))
         return CAUSE_NOT_READY;
@@ -236,12 +243,15 @@ static bool is_intended(const struct subject *subject, const struct finding *fin
 static enum verdict_cause find_standby_obstacle(const struct subject *subject,
                                                 const struct finding *finding)
 {
-    static const enum verdict_cause obstacles[] = {CAUSE_FAULT, CAUSE_CUT_OFF, CAUSE_NOT_READY};
+    static const enum verdict_cause obstacles[] = {CAUSE_FAULT, CAUSE_CUT_OFF, CAUSE_NOT_READY,
+                                                   CAUSE_STARTUP_DELAY};
     const uint32_t owner = tenancy_owner(subject->core, subject->vip, 0);
     for (size_t i = 0; i < ARRAY_SIZE(obstacles); i++) {
         EACH_BIT (node, finding->nodes[obstacles[i]]) {
             const struct record_vip *entry = members_entry(subject->core, node, subject->vip);
-            if (entry != NULL && (entry->ready != VIP_READY_NO || entry->service != ID_NONE) &&
+            if (entry != NULL &&
+                (entry->ready != VIP_READY_NO || entry->service != ID_NONE ||
+                 awaits_startup(entry)) &&
                 !tenancy_competes(entry, owner))
                 return obstacles[i];
         }
@@ -378,6 +388,9 @@ static struct finding judge_vacancy(const struct subject *subject)
         return passing(found(VERDICT_UNKNOWN, CAUSE_HOLDER_UNHEARD, 0));
     if (core_is_starting(core))
         return passing(found(VERDICT_UNKNOWN, CAUSE_STARTING, 0));
+    /* The network may be late, which is what startup_delay is for. */
+    if (awaits_startup(&core->draft.vips[vip]) && is_alone(core))
+        return passing(found(VERDICT_UNKNOWN, CAUSE_STARTUP_DELAY, BIT(core->config.self)));
     if (may_serve_without_holding(subject, occupied))
         return passing(found(VERDICT_UNKNOWN, CAUSE_ADDED_LOCALLY, occupied));
     if (lease_is_needed(core, vip) && !own_sees_majority(core))

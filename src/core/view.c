@@ -4,13 +4,13 @@
 #include "conflicts/conflict.h"
 #include "conflicts/verify.h"
 #include "detection/reach.h"
+#include "election/delay.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "health/health.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
-#include "holding/start.h"
 #include "membership/macs.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
@@ -213,7 +213,7 @@ bool core_is_stopping(const struct core *core)
 bool core_is_starting(const struct core *core)
 {
     for (uint8_t vip = 0; core->phase == PHASE_SERVING && vip < core->config.vip_count; vip++)
-        if (mono_before(core->now, start_boot_wait_ends(core, vip)))
+        if (mono_before(core->now, delay_listening_ends(core, vip)))
             return true;
     return core->phase == PHASE_HELLO || core->searching;
 }

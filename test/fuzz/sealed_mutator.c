@@ -50,6 +50,8 @@ static void draw_pause_and_contacts(uint64_t *state, struct record *ret)
         contact->reach = (uint16_t)(draw(state) % (REACH_GATEWAY + 1));
         contact->flags = (uint16_t)(draw(state) & CONTACT_FLAGS_ALL);
         contact->neighbour = draw(state) % 2 == 0 ? 0 : (uint32_t)draw(state);
+        ret->vips[i].delay = (struct record_delay){
+            (uint8_t)(draw(state) % 8), (uint8_t)(draw(state) % 2), (uint16_t)draw(state)};
     }
 }
 

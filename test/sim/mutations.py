@@ -3,10 +3,10 @@
 once in its file."""
 
 MUTANTS = {
-    "preempt_delay has no deadline": {"core/holding/arbiter.c": [(
-        "    deadline = earlier_if_pending(core, deadline, arbiter->ready_at);\n", "")]},
+    "preempt_delay has no deadline": {"core/core.c": [(
+        "    deadline = mono_min(deadline, delay_deadline(core));\n", "")]},
     # Faults that only a judge of the clients' service finds.
-    "a delay holds back a failover": {"core/holding/own.c": [(
+    "a delay holds back a failover": {"core/election/group.c": [(
         "election_tier(core, vip, holder) > group->tier ||", "")]},
     "a broken standby is a successor": {"core/election/group.c": [(
         "(election_tier(core, other, node) == TIER_HEALTHY ||", "(true ||")]},
@@ -161,9 +161,9 @@ MUTANTS = {
         "!config->preempt || ", "")]},
     "the priority is turned round": {"core/election/election.c": [(
         "= entry->priority,", "= 255U - entry->priority,")]},
-    "preempt_delay is ignored": {"core/holding/vip.c": [(
-        "mono_add(core->now, core->config.vips[vip].preempt_delay_ns)", "core->now")]},
-    "a slow check uses up preempt_delay": {"core/holding/start.c": [(
+    "preempt_delay is ignored": {"core/election/delay.c": [(
+        "core->config.vips[vip].preempt_delay_ns);", "0 * vip);")]},
+    "a slow check uses up preempt_delay": {"core/election/delay.c": [(
         " && !group_fitness(core, vip).is_pending", "")]},
     "a failed run does not restart preempt_delay": {"core/dispatch.c": [(
         "outcome == HEALTH_UNSTEADY", "false")]},

@@ -10,7 +10,7 @@ UNITS = QUORUM_UNITS | {
     },
     "core_election_service": {
         "a node that yielded unheard ignores a failing holder": {"core/holding/own.c": [(
-            "arbiter->deaf && !would_relieve(core, vip, group)", "arbiter->deaf")]},
+            "arbiter->deaf && !group_would_relieve(core, vip, group)", "arbiter->deaf")]},
         "a healthy node waits for a dead daemon": {"core/conflicts/leftover.c": [(
             "return !own.can_serve ||", "return true ||")]},
         "a recovering holder releases part of its group": {"core/holding/arbiter.c": [(
@@ -43,9 +43,9 @@ UNITS = QUORUM_UNITS | {
     },
     "core_take": {
         "a take ignores weighted checks": {"core/election/take.c": [(
-            " && !group->has_failed)", ")")]},
-        "a taker waits for preempt_delay": {"core/election/take.c": [(
-            "        group->is_delayed = false;\n", "")]},
+            " && !group->has_failed;", ";")]},
+        "a taker waits for preempt_delay": {"core/election/delay.c": [(
+            "take_applies(core, vip, group)", "false")]},
     },
     "core_spread_group": {
         "a group's second holder is overlooked": {"core/election/spread.c": [(
@@ -446,7 +446,7 @@ UNITS = QUORUM_UNITS | {
             "shortfall != SHORTFALL_REFUSING", "true")]},
         "a refusing container replaces a stopping one": {"core/holding/own.c": [(
             "tenancy_is_refusing(core, vip)", "false")]},
-        "preempt_delay holds back a better container": {"core/holding/own.c": [(
+        "preempt_delay holds back a better container": {"core/election/group.c": [(
             "election_has_better_container(core, vip, core->config.self, holder)", "false")]},
         "a better container gives way to a take": {"core/election/take.c": [(
             "election_is_fitter(core, vip, core->config.self, taker)", "false")]},
@@ -486,7 +486,7 @@ UNITS = QUORUM_UNITS | {
             "reach->contact.reach < span_min(best.level, REACH_HOST)")]},
         "a standby's guest unseats the holder": {"core/detection/reach.c": [(
             "if (is_weak &&", "if (false &&")]},
-        "the delay applies beside a cut-off holder": {"core/holding/own.c": [(
+        "the delay applies beside a cut-off holder": {"core/election/group.c": [(
             "stands_back_cut_off(members_entry(core, holder, vip))", "false")]},
         "the survivor of a routed pair is isolated": {"core/holding/split_brain.c": [(
             " && own_mac(core, vip) != MAC_NONE", "")]},
@@ -567,10 +567,10 @@ UNITS = QUORUM_UNITS | {
             " + round_trip_ns", "")]},
         "a recovery starts no delay": {"core/health/health.c": [(
             "return HEALTH_RECOVERED;", "return HEALTH_NONE;")]},
-        "a delay holds back a failover by weight": {"core/holding/own.c": [(
-            "!(ends && ", "!(false && ")]},
-        "a weight overrides the delay never": {"core/holding/own.c": [(
-            "!(ends && ", "!(")]},
+        "a delay holds back a failover by weight": {"core/election/delay.c": [(
+            "|| has_lost_by_weight(", "|| 0 * has_lost_by_weight(")]},
+        "a weight overrides the delay never": {"core/election/delay.c": [(
+            " || core->config.vips[vip].preempt_delay_ns >= DELAY_NEVER_NS", "")]},
     },
     "core_verdict": {
         "every drain is intended": {"core/verdict.c": [(

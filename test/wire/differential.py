@@ -133,6 +133,7 @@ class Draw:
         for vip in record["vips"]:
             contact = self.number(0, records.CONTACT_MAX) & ~records.CONTACT_UNUSED
             vip.update({"contact": contact} if contact and self.chance(50) else {})
+            vip.update({"delay": self.number(1, records.DELAY_MAX)} if self.chance(20) else {})
 
     def mac(self):
         return self.rng.choice([0, self.rng.randrange(2**48) & ~records.MAC_GROUP])

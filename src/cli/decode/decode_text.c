@@ -236,6 +236,15 @@ static void print_capabilities(const struct decode_text *text, unsigned understa
             decode_text_line(text, "", "%s", parts[i].text);
 }
 
+static void print_delay(const struct decode_text *text, const struct record_vip *vip)
+{
+    if (vip->delay.kind != DELAY_NONE)
+        decode_text_line(text, "", "delay of VIP %08" PRIx32 ": %s, %u s left", vip->vip,
+                         delay_kind_code(vip->delay.kind), vip->delay.seconds);
+    if (vip->delay.is_unaffected != 0)
+        decode_text_line(text, "", "no check of VIP %08" PRIx32 " fails", vip->vip);
+}
+
 static void print_contact(const struct decode_text *text, const struct record_vip *vip)
 {
     static const char *const reaches[] = {[REACH_NOTHING] = "no reply on its link",
@@ -291,6 +300,7 @@ static void print_record(const struct decode_text *text, const struct message_re
             decode_text_line(text, "", "take %" PRIu32 " of VIP %08" PRIx32 "%s", take >> 1,
                              record->vips[i].vip, (take & TAKE_OWN) != 0 ? ", its own" : "");
         print_contact(text, &record->vips[i]);
+        print_delay(text, &record->vips[i]);
     }
     if (record->pause_ms != 0)
         decode_text_line(

@@ -99,3 +99,13 @@ const char *reason_code(enum reason reason)
     ASSERT(reason < REASON_COUNT);
     return reason_codes[reason];
 }
+
+const char *delay_kind_code(unsigned kind)
+{
+    static const char *const codes[DELAY_KIND_COUNT] = {
+        [DELAY_NONE] = "none",           [DELAY_BOOTED] = "booted",
+        [DELAY_STARTED] = "started",     [DELAY_PREEMPT] = "preempt_delay",
+        [DELAY_UNSTEADY] = "failed_run", [DELAY_UNCHECKED] = "unchecked",
+    };
+    return kind < DELAY_KIND_COUNT ? codes[kind] : "unknown";
+}

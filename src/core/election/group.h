@@ -15,18 +15,21 @@ struct group_fitness {
     bool has_failed;    /* some check has failed, even a weighted or role check */
     bool is_drained;    /* an operator has drained one of the VIPs */
     bool is_drained_in_swarm;
-    bool is_delayed; /* preempt_delay is running */
     uint8_t tier;
     uint8_t priority;
     struct health_trend checks;
 };
 /* Returns the bitmask of the VIP and the other VIPs of its group. */
 uint64_t group_vips(const struct core *core, uint8_t vip);
-/* Returns the bitmask of checks that apply to any of those VIPs. */
+/* Like group_vips(), but ignores other VIPs that a reload is removing. */
+uint64_t group_remaining_vips(const struct core *core, uint8_t vip);
+/* Returns the bitmask of checks that apply to any VIP of the group. */
 uint64_t group_checks(const struct core *core, uint8_t vip);
 /* Is the VIP a pool address, or does a role check apply to it or to its group? */
 bool group_follows_role(const struct core *core, uint8_t vip);
 struct group_fitness group_fitness(const struct core *core, uint8_t vip);
+/* Would this node replace the holder for more than a preference, as in a failover or a drain? */
+bool group_would_relieve(const struct core *core, uint8_t vip, const struct group_fitness *group);
 /* Like health_priority(), but returns the lowest priority in the VIP's group. */
 uint8_t group_priority(const struct core *core, uint8_t vip, uint64_t failed);
 /* Is the VIP's group on another node, or about to be? Fill in core->draft.vips first. */

@@ -12,7 +12,9 @@ void take_step(struct core *core);
 
 /* Returns record_vip.take for this node's record. */
 uint32_t take_record_field(const struct core *core, uint8_t vip);
-/* Raises this node's fitness to the top if it has taken the VIP and no check has failed. */
+/* Has this node taken the VIP, while no check has failed? */
+bool take_applies(const struct core *core, uint8_t vip, const struct group_fitness *group);
+/* Raises this node's priority to the top while its take applies. */
 void take_raise_fitness(const struct core *core, uint8_t vip, struct group_fitness *group);
 /* Returns the readiness with which this node does not outrank another node's take. */
 enum vip_ready take_give_way(const struct core *core, uint8_t vip,

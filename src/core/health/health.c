@@ -354,19 +354,30 @@ struct mono health_deadline(const struct core *core)
     return deadline;
 }
 
-uint32_t health_failed_check(const struct core *core)
+static uint32_t newest_failure(const struct core *core, uint64_t checks)
 {
     uint32_t id = ID_NONE;
     struct mono newest = {0};
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         const struct health *health = &core->health[check];
         if (health->state == CHECK_FAILED && mono_reached(health->since, newest) &&
-            health_decides(core, check)) {
+            (checks & BIT(check)) != 0 && health_decides(core, check)) {
             id = core->config.checks[check].id;
             newest = health->since;
         }
     }
     return id;
+}
+
+/* A record names one check, so another VIP's failure must not hide one that should move a VIP. */
+uint32_t health_failed_check(const struct core *core)
+{
+    const uint32_t newest = newest_failure(core, UINT64_MAX);
+    uint64_t held = 0;
+    for (uint8_t vip = 0; newest != ID_NONE && vip < core->config.vip_count; vip++)
+        held |= entry_has_vip(&core->draft.vips[vip]) ? health_checks(core, vip) : 0;
+    const uint32_t id = held != 0 ? newest_failure(core, held) : ID_NONE;
+    return id != ID_NONE ? id : newest;
 }
 
 bool health_fails_open(const struct core *core, uint8_t vip)

@@ -8,7 +8,7 @@ void health_reload(struct core *core, const struct core_reload *reload, bool are
 /* Has the checker run the check now, once per step. */
 void health_recheck(struct core *core, uint8_t check);
 
-/* What a result means for preempt_delay [SPEC R53]. */
+/* What a result means for preempt_delay. */
 enum health_outcome {
     HEALTH_NONE,
     HEALTH_RECOVERED, /* a failed check has become ok */

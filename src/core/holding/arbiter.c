@@ -242,8 +242,6 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
         deadline = mono_min(deadline, mono_add(arbiter->requested_at, detection_ns));
     if (arbiter->deaf_since.ns != MONO_NEVER.ns && arbiter->state == VIP_HOLDING)
         deadline = mono_min(deadline, split_brain_yields_at(core, vip));
-    deadline = earlier_if_pending(core, deadline, arbiter->ready_at);
-    deadline = earlier_if_pending(core, deadline, arbiter->steady_at);
     deadline = earlier_if_pending(core, deadline, arbiter->sole.probed_until);
     deadline = earlier_if_pending(core, deadline, core->dissents[vip].awaits_mate);
     if (core->tenancies[vip].has_returned)

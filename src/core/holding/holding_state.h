@@ -85,9 +85,6 @@ struct arbiter {
     struct mono holder_since;
     struct mono unheld_since; /* MONO_NEVER while held */
     struct mono vacant_since; /* MONO_NEVER while held or claimed */
-    struct mono ready_at;     /* when preempt_delay ends */
-    struct mono steady_at;    /* when it ends after a restart by an unsteady check [SPEC R53] */
-    bool had_results;         /* all of the VIP's checks have had results at some time */
     struct mono tests_began;  /* start of the tests before a claim; 0: none are running */
     uint8_t claim_rounds;
     struct mono claim_next;

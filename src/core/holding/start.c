@@ -8,8 +8,8 @@
 #include "base/outbox.h"
 #include "base/timing.h"
 #include "detection/suspicion.h"
+#include "election/delay.h"
 #include "election/election.h"
-#include "election/group.h"
 #include "health/tenancy.h"
 #include "holding/vip.h"
 #include "membership/incarnation.h"
@@ -253,18 +253,6 @@ bool core_is_in_hello(const struct core *core, uint8_t vip)
     return core->phase == PHASE_HELLO || core->searching || core->arbiters[vip].vip_hello.runs;
 }
 
-/* A bond or a virtual switch may pass nothing for some seconds after a boot. The added second is
- * for the kernel's next ARP request. */
-struct mono start_boot_wait_ends(const struct core *core, uint8_t vip)
-{
-    const bool may_have_peers = core->size > 1 || core->config.is_open;
-    if (!core->phases.is_booting || core->peer_heard || !may_have_peers ||
-        core->config.pause_tolerance_ns == 0 || lease_is_used(core))
-        return (struct mono){0};
-    return mono_add(mono_max(core->started_at, core->arbiters[vip].vip_hello.since),
-                    core->config.pause_tolerance_ns + NS_PER_S);
-}
-
 /* Has the node replied to a challenge or a probe sent after `since`? Queued datagrams do not count,
  * nor does a reply that was too late to revive a dead node [SPEC R38]. */
 static bool was_heard(const struct core *core, uint8_t node, struct mono since)
@@ -318,7 +306,7 @@ static void begin_serving_vip(struct core *core, uint8_t vip)
     if (!arbiter->link_down && !core->mute)
         arbiter->rejoin.lost = (struct mono){0};
     if ((core->returning & BIT(vip)) != 0)
-        vip_start_delay(core, vip);
+        delay_start(core, vip);
     core->returning &= ~BIT(vip);
     core->dirty = true;
 }
@@ -416,22 +404,8 @@ static void greet(struct core *core, bool timer)
         greeting->nodes = 0;
 }
 
-/* A slow check must not use up preempt_delay. This happens once for each VIP, so a check that a
- * later reload adds or edits does not restart the delay [SPEC R53]. */
-static void start_delays_at_first_results(struct core *core)
-{
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        struct arbiter *arbiter = &core->arbiters[vip];
-        if (!arbiter->had_results && !group_fitness(core, vip).is_pending) {
-            arbiter->had_results = true;
-            vip_start_delay(core, vip);
-        }
-    }
-}
-
 void start_step(struct core *core, bool timer)
 {
-    start_delays_at_first_results(core);
     switch (core->phase) {
     case PHASE_HELLO:
         step_hello(core, timer);

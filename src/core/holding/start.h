@@ -11,11 +11,8 @@ void start_link_changed(struct core *core, uint8_t vip, bool is_up);
 void start_mute_changed(struct core *core);
 /* Probes the peers after a reload has added a node or a VIP. */
 void start_probe_new_nodes(struct core *core, const struct core_reload *reload);
-/* Probes all peers after a start or an outage. Only these restart preempt_delay [SPEC R53]. */
+/* Probes all peers after a start or an outage. Only these restart preempt_delay. */
 void start_after_outage(struct core *core);
-/* Returns until when a node that has just booted waits for a holder that it does not hear, counted
- * from its start or from the return of the VIP's link. 0: it does not wait [SPEC R40]. */
-struct mono start_boot_wait_ends(const struct core *core, uint8_t vip);
 void start_step(struct core *core, bool timer);
 struct mono start_deadline(const struct core *core);
 

@@ -10,48 +10,13 @@
 #include "common/array.h"
 #include "common/sole.h"
 #include "core/view.h"
+#include "election/delay.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
 #include "membership/members.h"
 #include "quorum/quorum.h"
-
-static struct mono end_of_new_delay(const struct core *core, uint8_t vip)
-{
-    return mono_add(core->now, core->config.vips[vip].preempt_delay_ns);
-}
-
-void vip_start_delay(struct core *core, uint8_t vip)
-{
-    core->arbiters[vip].ready_at = end_of_new_delay(core, vip);
-}
-
-/* Is the delay running, while another node holds the VIP and has no failed check? */
-static bool may_prolong_delay(const struct core *core, uint8_t vip)
-{
-    const struct arbiter *arbiter = &core->arbiters[vip];
-    const uint8_t holder = election_holder(core, vip);
-    return !mono_reached(core->now, mono_max(arbiter->ready_at, arbiter->steady_at)) &&
-           holder != NODE_NONE && holder != core->config.self &&
-           !members_has_failed_check(core, holder);
-}
-
-/* While spreading, the delays start together. Otherwise this node would take another VIP as its
- * share, in place of the one that has to wait. */
-void vip_prolong_delays(struct core *core, uint8_t check)
-{
-    uint64_t waiting = 0;
-    uint64_t checked = 0;
-    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
-        if (may_prolong_delay(core, vip)) {
-            waiting |= BIT(vip);
-            checked |= (group_checks(core, vip) & BIT(check)) != 0 ? BIT(vip) : 0;
-        }
-    }
-    EACH_BIT (vip, checked != 0 && core->spread.is_active ? waiting : checked)
-        core->arbiters[vip].steady_at = end_of_new_delay(core, vip);
-}
 
 static void init(struct core *core, uint8_t vip)
 {
@@ -67,7 +32,6 @@ static void init(struct core *core, uint8_t vip)
     arbiter->deaf_since = MONO_NEVER;
     arbiter->holder_since = arbiter->unheld_since = core->now;
     arbiter->announce_next = MONO_NEVER;
-    vip_start_delay(core, vip);
     preserve_init(core, vip);
 }
 
@@ -97,11 +61,7 @@ void vip_reload(struct core *core, const struct core_reload *reload)
             init(core, vip);
             continue;
         }
-        struct arbiter *arbiter = &core->arbiters[vip];
-        const struct mono latest = end_of_new_delay(core, vip); /* it may be shorter now */
-        arbiter->ready_at = mono_min(arbiter->ready_at, latest);
-        arbiter->steady_at = mono_min(arbiter->steady_at, latest);
-        forget_nodes(arbiter, reload);
+        forget_nodes(&core->arbiters[vip], reload);
         preserve_reload(core, vip, reload->nodes);
     }
     for (uint8_t node = 0; node < NODES_MAX; node++) {
@@ -286,11 +246,11 @@ void vip_publish_release(struct core *core, uint8_t vip, uint8_t to)
 }
 
 /* An isolated node has returned only when it meets another holder. All delays start together, or
- * `spread` would take its share from whichever holder it met first [SPEC R53]. */
+ * `spread` would take its share from whichever holder it met first. */
 static void note_return(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
-        vip_start_delay(core, vip);
+        delay_start(core, vip);
 }
 
 /* Starts releasing the VIP to `to`, or NODE_NONE. The kernel's confirmation completes it. */

@@ -4,10 +4,6 @@
 #include "state.h"
 
 bool vip_is_being_freed(const struct core *core, uint8_t vip);
-/* Restarts preempt_delay, because this node has just become able to serve [SPEC R53]. */
-void vip_start_delay(struct core *core, uint8_t vip);
-/* Restarts the running delays that an unsteady check concerns [SPEC R53]. */
-void vip_prolong_delays(struct core *core, uint8_t check);
 void vip_reload(struct core *core, const struct core_reload *reload);
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason);
 /* Reports that this standby does not take over from the silent `holder` yet. */

@@ -142,6 +142,7 @@ static int apply_setup(struct engine *engine, const struct ipc_setup *setup, int
     engine->core_config.incarnation = incarnation;
     engine->core_config.abstain_ns = setup->abstain_ns;
     engine->core_config.is_booting = setup->is_booting != 0;
+    engine->core_config.booted = (struct mono){setup->booted_ns};
     engine->core_config.epoch = setup->epoch;
     randombytes_buf(&engine->core_config.seed, sizeof engine->core_config.seed);
     lock_keys(engine);

@@ -133,7 +133,8 @@ static struct plan plan_condition(const struct news *news, const struct topic *t
         return is_end ? plan_end(news, topic, now) : plan_onset(news, topic, now);
     if (topic->reported == CONDITION_DOWN)
         return earlier(plan_reminder(news, topic, now), plan_cause(topic, now));
-    if (topic->reported == CONDITION_IMPAIRED && topic_is_vip(topic))
+    if (topic->reported == CONDITION_IMPAIRED && topic_is_vip(topic) &&
+        topic->subject.is_muted == 0)
         return plan_reminder(news, topic, now);
     return nothing;
 }

@@ -11,7 +11,7 @@
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* required elements; the others are optional */
 #define LINK_OPTIONAL    4
-#define RECORD_OPTIONAL  11 /* optional: from swarm to traits */
+#define RECORD_OPTIONAL  12 /* optional: from swarm to delays */
 
 /* One byte holds a VIP's state, readiness, mode, health and drain, so 32 VIPs fit [SPEC F4]. */
 #define READY_SHIFT    3U
@@ -42,6 +42,13 @@ _Static_assert(REACH_GATEWAY == REACH_MASK, "a reach has two bits");
 /* The only trait so far. Bits without a meaning are ignored [SPEC F3]. */
 #define TRAIT_WEBHOOK 1U
 
+/* One number holds a VIP's delay [SPEC F10]. */
+#define KIND_MASK        7U
+#define UNAFFECTED_SHIFT 3U
+#define SECONDS_SHIFT    4U
+#define DELAY_MAX        ((uint64_t)UINT16_MAX << SECONDS_SHIFT | 0xFU)
+_Static_assert(DELAY_KIND_COUNT <= KIND_MASK + 1U, "a kind of delay has three bits");
+
 static const struct cursor_range any_id = {0, UINT32_MAX};
 static const struct cursor_range nonzero_id = {1, UINT32_MAX};
 static const struct cursor_range nonzero_u64 = {1, UINT64_MAX};
@@ -70,10 +77,17 @@ static uint64_t contact_number(const struct record_vip *vip)
            (uint64_t)vip->contact.flags << CONTACT_FLAGS_SHIFT | vip->contact.reach;
 }
 
-static bool has_contacts(const struct record *record)
+static uint64_t delay_number(const struct record_vip *vip)
+{
+    return (uint64_t)vip->delay.seconds << SECONDS_SHIFT |
+           (uint64_t)vip->delay.is_unaffected << UNAFFECTED_SHIFT | vip->delay.kind;
+}
+
+static bool has_any(const struct record *record,
+                    uint64_t (*number_of)(const struct record_vip *vip))
 {
     for (uint8_t i = 0; i < record->vip_count; i++)
-        if (contact_number(&record->vips[i]) != 0)
+        if (record->vips[i].vip != ID_NONE && number_of(&record->vips[i]) != 0)
             return true;
     return false;
 }
@@ -81,10 +95,12 @@ static bool has_contacts(const struct record *record)
 /* Counts the optional elements up to the last one that is set [SPEC F6]. */
 static unsigned count_optional(const struct record *record)
 {
-    if (record->has_pause && record->has_webhook)
+    if (record->has_pause && has_any(record, delay_number))
         return RECORD_OPTIONAL;
+    if (record->has_pause && record->has_webhook)
+        return 11;
     if (record->has_pause)
-        return has_contacts(record) ? 10 : 9;
+        return has_any(record, contact_number) ? 10 : 9;
     if (record->has_takes)
         return 8;
     if (record->inventory != 0)
@@ -261,7 +277,9 @@ bool record_encode(const struct record *record, struct buffer *buffer)
     if (optional > 9)
         failed |= encode_per_vip(&packer, record, contact_number);
     if (optional > 10)
-        failed |= msgpack_pack_uint8(&packer, TRAIT_WEBHOOK);
+        failed |= msgpack_pack_uint8(&packer, record->has_webhook ? TRAIT_WEBHOOK : 0);
+    if (optional > 11)
+        failed |= encode_per_vip(&packer, record, delay_number);
     return failed == 0;
 }
 
@@ -299,6 +317,7 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     ret->released_to = (uint32_t)cursor_uint(cursor, any_id);
     ret->take = 0;
     ret->contact = (struct record_contact){0};
+    ret->delay = (struct record_delay){0};
     ret->preserved = 0;
     if (elements > VIP_ELEMENTS)
         ret->preserved = (uint16_t)cursor_uint(cursor, (struct cursor_range){0, UINT16_MAX});
@@ -382,6 +401,18 @@ static void decode_contacts(struct cursor *cursor, struct record *ret)
     }
 }
 
+static void decode_delays(struct cursor *cursor, struct record *ret)
+{
+    uint32_t count = cursor_array(cursor, (struct cursor_range){0, ret->vip_count});
+    for (uint32_t i = 0; i < count; i++) {
+        const uint64_t number = cursor_uint(cursor, (struct cursor_range){0, DELAY_MAX});
+        ret->vips[i].delay =
+            (struct record_delay){.kind = (uint8_t)(number & KIND_MASK),
+                                  .is_unaffected = (uint8_t)(number >> UNAFFECTED_SHIFT & 1U),
+                                  .seconds = (uint16_t)(number >> SECONDS_SHIFT)};
+    }
+}
+
 /* Returns false if a VIP has two entries, which makes the record malformed [SPEC F5]. */
 static bool vips_are_unique(const struct record *record)
 {
@@ -438,6 +469,8 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
         decode_contacts(&cursor, ret);
     ret->has_webhook =
         elements > RECORD_ELEMENTS + 10 && (cursor_uint(&cursor, any_u32) & TRAIT_WEBHOOK) != 0;
+    if (elements > RECORD_ELEMENTS + 11)
+        decode_delays(&cursor, ret);
     if (elements > RECORD_ELEMENTS + RECORD_OPTIONAL)
         cursor_skip(&cursor, elements - RECORD_ELEMENTS - RECORD_OPTIONAL);
     return cursor_is_done(&cursor) && vips_are_unique(ret);

@@ -4,6 +4,7 @@
 
 #include "ipc/checker.h"
 #include "script/script.h"
+#include "shared/duration.h"
 #include "shared/json_field.h"
 #include "status/peer.h"
 
@@ -30,6 +31,26 @@ const char *problems_remedy_for_ping(const struct view *view, const struct snaps
     if (view->facts->container || view->facts->lacks_units)
         return ADVICE_NO_PING;
     return ADVICE_NO_PING "; or, under systemd, set the check's `user` and run '" SCRIPT_ENABLE "'";
+}
+
+const struct snapshot_delay *problems_find_booted(const struct snapshot_vip *vip)
+{
+    const struct snapshot_delay *ret = NULL;
+
+    EACH_DELAY (delay, vip)
+        if (strcmp(delay->cause, "booted") == 0 && (ret == NULL || delay->left_ms < ret->left_ms))
+            ret = delay;
+    return ret;
+}
+
+static struct advice_text advise_take(const struct view *view, const struct snapshot_vip *vip,
+                                      const struct snapshot_delay *booted)
+{
+    const struct advice_text take = advice_format("take --vip %s", vip->name);
+
+    return advice_format("wait %s; if the service on %s is ready, %s to end its wait",
+                         duration_from_ms(booted->left_ms).text, booted->node,
+                         advice_run(view->facts, RUN_TOOL(take.text), booted->node).text);
 }
 
 static struct advice_text advise_repair(const struct view *view, const struct snapshot_vip *vip,
@@ -85,13 +106,16 @@ void problems_advise_outage(const struct view *view, const struct snapshot_vip *
 {
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
     const struct snapshot_check *check = find_blamed_check(view, vip);
+    const struct snapshot_delay *booted = problems_find_booted(vip);
     const struct advice_text repair = advise_repair(view, vip, check);
 
     if (check != NULL) {
         fold_failures(view->problems->critical, check->name);
         fold_failures(view->problems->warnings, check->name);
     }
-    if (drained != NULL && could_serve(drained, vip))
+    if (booted != NULL && !peer_is_unhealthy(snapshot_node(view->facts, booted->node), vip->name))
+        problems_remedy(view, "%s", advise_take(view, vip, booted).text);
+    else if (drained != NULL && could_serve(drained, vip))
         problems_remedy(view, "%s, unless its maintenance is still under way; otherwise %s",
                         advice_undrain(view->facts, drained, vip->name).text, repair.text);
     else
@@ -117,8 +141,15 @@ void problems_find_unexplained(const struct view *view, const struct snapshot_vi
 void problems_report_unknown(const struct view *view, const struct snapshot_vip *vip,
                              enum status status)
 {
+    const struct snapshot_delay *booted = problems_find_booted(vip);
+
     problems_add(view, PROBLEM(status, "vip_unknown"), "the state of VIP %s is unknown: %s",
                  vip->name, snapshot_text_or(vip->verdict_reason, "?"));
+    if (booted != NULL && problems_has_cause(vip, "startup_delay")) {
+        problems_remedy(view, "if no other host serves the VIP, %s",
+                        advise_take(view, vip, booted).text);
+        return;
+    }
     problems_remedy(view, "compare with %s on another node",
                     advice_quote(view->facts, RUN_STATUS, ADVICE_EACH).text);
     problems_refer(view, ", and ", view->self, "");

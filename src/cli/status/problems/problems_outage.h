@@ -15,3 +15,6 @@ void problems_find_unexplained(const struct view *view, const struct snapshot_vi
 
 /* Returns the remedy if the check fails because it cannot ping, and otherwise NULL. */
 const char *problems_remedy_for_ping(const struct view *view, const struct snapshot_check *check);
+
+/* Returns the delay of the booted node that may claim the VIP first, or NULL. */
+const struct snapshot_delay *problems_find_booted(const struct snapshot_vip *vip);

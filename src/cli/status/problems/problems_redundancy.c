@@ -5,6 +5,8 @@
  */
 #include "problems/problems_redundancy.h"
 
+#include "problems/problems_outage.h"
+#include "shared/duration.h"
 #include "status/peer.h"
 
 #include <stdio.h>
@@ -126,13 +128,29 @@ static void report_too_few(const struct view *view, int live)
     problems_suspect_key(view);
 }
 
+/* Returns true, after reporting it, if startup_delay leaves the VIP without a standby. That gets no
+ * grace, because whoever reboots the hosts in turn waits for OK. */
+static bool judge_startup(const struct view *view, const struct snapshot_vip *vip)
+{
+    const struct snapshot_delay *booted = problems_find_booted(vip);
+
+    if (booted == NULL || vip->standbys > 0)
+        return false;
+    problems_add(view, WARNING("no_standby"),
+                 "VIP %s has no standby: %s has booted, and waits for startup_delay", vip->name,
+                 booted->node);
+    problems_remedy(view, "wait %s before you stop another node",
+                    duration_from_ms(booted->left_ms).text);
+    return true;
+}
+
 static void judge_standby(const struct view *view, const struct snapshot_vip *vip)
 {
     /* The daemon has already allowed for an update, and OK must not come first after a boot. */
     const bool lacks_task =
         snapshot_equals(vip->verdict, "unprotected") && problems_has_cause(vip, "no_role");
 
-    if (vip->verdict_intended || vip->holder == NULL ||
+    if (vip->verdict_intended || judge_startup(view, vip) || vip->holder == NULL ||
         (!lacks_task && vip->no_standby_ms < GRACE_MS))
         return;
     const struct snapshot_node *drained = problems_drained_standby(view, vip);

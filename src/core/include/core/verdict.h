@@ -28,6 +28,7 @@ enum verdict {
     X(NOT_READY, "not_ready")                                                \
     X(NODE_LOST, "node_lost")                                                \
     X(NODE_STOPPED, "node_stopped")                                          \
+    X(STARTUP_DELAY, "startup_delay")                                        \
     X(DRAINED, "drained")                                                    \
     /* Faults of the VIP as a whole. */                                      \
     X(NO_CANDIDATE, "no_candidate")                                          \

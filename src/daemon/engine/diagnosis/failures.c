@@ -66,7 +66,7 @@ static bool is_gap_planned(const struct engine *engine, uint8_t vip)
 
     if (verdict->value != VERDICT_UNPROTECTED)
         return false;
-    if (verdict->cause == CAUSE_DRAINED)
+    if (verdict->cause == CAUSE_DRAINED || verdict->cause == CAUSE_STARTUP_DELAY)
         return true;
     EACH_BIT (node, engine->diagnosis.failures.vips[vip].unfit & conf_nodes(&engine->conf))
         if (is_in_service(engine, node))

@@ -172,6 +172,8 @@ static const struct {
     [CAUSE_NOT_READY] = {.say = say_not_ready},
     [CAUSE_NODE_LOST] = {.of_one = "does not reply", .of_several = "do not reply"},
     [CAUSE_NODE_STOPPED] = {.of_one = "has shut down", .of_several = "have shut down"},
+    [CAUSE_STARTUP_DELAY] = {.of_one = "has booted, and waits for startup_delay",
+                             .of_several = "have booted, and wait for startup_delay"},
     [CAUSE_DRAINED] = {.of_one = "is drained", .of_several = "are drained"},
     [CAUSE_NO_CANDIDATE] = {.plain = "there is no other node to hold it"},
     [CAUSE_NO_QUORUM] = {.say = say_no_quorum},

@@ -160,6 +160,7 @@ static void switch_core(struct engine *engine)
     config->seed = former.seed;
     config->abstain_ns = former.abstain_ns; /* still needed if the core has not started */
     config->is_booting = former.is_booting;
+    config->booted = former.booted;
     config->epoch = former.epoch;
     if (engine->running)
         core_reconfigure(engine->core, config, &change);

@@ -134,7 +134,7 @@ static void test_an_undrain_begins_preempt_delay(void **state)
 
     core->config.vips[0].preempt_delay_ns = 60 * NS_PER_S;
     fail_and_hand_over(core);
-    core->arbiters[0].ready_at = core->now;
+    core->delays[0].ready_at = core->now;
     undrain(core, UINT64_MAX);
     assert_int_equal(core_record(core)->vips[0].ready, VIP_READY_VACANT);
 }

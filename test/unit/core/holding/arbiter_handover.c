@@ -121,7 +121,7 @@ static void test_preempt_delay_ends_though_a_datagram_comes_first(void **unused)
         run(core, 19 * NS_PER_S / 10);
     }
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
-    struct mono ready_at = core->arbiters[0].ready_at;
+    struct mono ready_at = core->delays[0].ready_at;
     assert_true(mono_before(core->now, ready_at));
     core->now = ready_at;
     hear(core, 1, &holder);

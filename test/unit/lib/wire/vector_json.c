@@ -87,6 +87,20 @@ static struct record_contact read_contact(const json_t *json)
                                    .neighbour = (uint32_t)(contact / 256)};
 }
 
+/* The vectors have a delay as the number of [SPEC F10]. */
+static struct record_delay read_delay(const json_t *json)
+{
+    const json_int_t delay = json_integer_value(json);
+    return (struct record_delay){.kind = (uint8_t)(delay % 8),
+                                 .is_unaffected = (uint8_t)(delay / 8 % 2),
+                                 .seconds = (uint16_t)(delay / 16)};
+}
+
+static json_int_t delay_number(struct record_delay delay)
+{
+    return 16 * (json_int_t)delay.seconds + 8 * (json_int_t)delay.is_unaffected + delay.kind;
+}
+
 static json_int_t contact_number(struct record_contact contact)
 {
     return 256 * (json_int_t)contact.neighbour + 4 * (json_int_t)contact.flags + contact.reach;
@@ -113,6 +127,7 @@ static void read_vip(const json_t *json, struct record_vip *ret)
         .shortfall = (uint16_t)json_integer_value(json_object_get(json, "shortfall")),
         .take = (uint32_t)json_integer_value(json_object_get(json, "take")),
         .contact = read_contact(json_object_get(json, "contact")),
+        .delay = read_delay(json_object_get(json, "delay")),
     };
 }
 
@@ -273,6 +288,8 @@ static json_t *write_vip(const struct record_vip *vip)
         (void)json_object_set_new(ret, "take", json_integer(vip->take));
     if (contact_number(vip->contact) != 0)
         (void)json_object_set_new(ret, "contact", json_integer(contact_number(vip->contact)));
+    if (delay_number(vip->delay) != 0)
+        (void)json_object_set_new(ret, "delay", json_integer(delay_number(vip->delay)));
     return ret;
 }
 

@@ -141,6 +141,8 @@ struct snapshot {
          (vip) = snapshot_skip_free(of, (vip) + 1))
 #define EACH_CONFIGURED_VIP(vip, of) \
     SNAPSHOT_EACH (struct snapshot_vip, vip, (of)->vips, (of)->vips_count)
+#define EACH_DELAY(delay, vip) \
+    SNAPSHOT_EACH (struct snapshot_delay, delay, (vip)->delays, (vip)->delays_count)
 #define EACH_TENANT(tenant, vip) \
     SNAPSHOT_EACH (struct snapshot_tenant, tenant, (vip)->tenants, (vip)->tenants_count)
 #define EACH_MISTAKE(mistake, of)                                          \

@@ -46,6 +46,7 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 /* clang-format off */
 #define STATUS_service(X) X(TEXT, state) X(TEXT, detail) X(TEXT, unit)
 #define STATUS_route(X)   X(NAME, route) X(TEXT, error)
+#define STATUS_delay(X)   X(NAME, node) X(NAME, cause) X(NUMBER, left_ms)
 #define STATUS_silence(X) X(TEXT, node) X(NUMBER, count) X(NUMBER, last_ms) X(NUMBER, length_ms)
 
 #define STATUS_votes(X) \
@@ -84,7 +85,7 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
     X(ENUM, state, snapshot_vip_state) X(FLAG, in_kernel) X(LIST, faults) X(TEXT, error) \
     X(TEXT, holder) X(LIST, holders) X(LIST, candidates) X(NUMBER, tier) X(TEXT, taken_by) \
     X(TEXT, next) X(NUMBER, standbys) X(NUMBER, no_standby_ms) X(TEXT, stands_back) \
-    X(NUMBER, since_ms) X(TEXT, reason) X(TEXT, reason_code) \
+    X(ARRAY, delays, delay, NODES_MAX) X(NUMBER, since_ms) X(TEXT, reason) X(TEXT, reason_code) \
     X(OBJECT, votes, votes) X(TRUTH, sees_majority) \
     X(LIST, verified_by) X(LIST, unverified_by) X(LIST, cut_off) X(NUMBER, verified_ms) \
     X(NUMBER, foreign_removals) X(TEXT, answered_by) X(OBJECT, conflict, conflict) \
@@ -159,8 +160,9 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 
 /* The objects that contain no other. */
 #define STATUS_LEAVES(Y) \
-    Y(service) Y(route) Y(silence) Y(votes) Y(conflict) Y(kept) Y(tenant) Y(mistake) Y(node) \
-    Y(check) Y(refusal) Y(missing) Y(reload) Y(drain) Y(join) Y(webhook) Y(notify) Y(counters)
+    Y(delay) Y(service) Y(route) Y(silence) Y(votes) Y(conflict) Y(kept) Y(tenant) Y(mistake) \
+    Y(node) Y(check) Y(refusal) Y(missing) Y(reload) Y(drain) Y(join) Y(webhook) Y(notify) \
+    Y(counters)
 
 #define STATUS_FIRST(key, ...)       key
 #define STATUS_KEY_MEMBER(kind, ...) char STATUS_FIRST(__VA_ARGS__, );

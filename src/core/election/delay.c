@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: MIT
+/*
+ * delay: may this node claim a VIP, or preempt its holder, yet? If not, why, and for how long?
+ * [SPEC R53]
+ *
+ *   kind       ends                                            unless
+ *   BOOTED     startup_delay after a boot                      an operator wants the VIP here
+ *   STARTED    startup_delay + preempt_delay after any start   the holder has lost by a weight
+ *   PREEMPT    preempt_delay after a return or a recovery      the same
+ *   UNSTEADY   preempt_delay after the last failed run         a check has failed on the holder
+ *   UNCHECKED  a minute after a boot                           the same
+ *
+ * Only the first keeps the node from a vacant VIP. The others choose among equals, and do not apply
+ * to a take, or beside a holder that is unhealthy or drained.
+ */
+#include "election/delay.h"
+
+#include "election/election.h"
+#include "election/take.h"
+#include "membership/members.h"
+
+#include "common/array.h"
+
+/* How long a service that no check shows may need to start after a boot. */
+#define UNCHECKED_NS NS_PER_M
+
+static bool is_pending(const struct core *core, struct mono end)
+{
+    return mono_before(core->now, end);
+}
+
+/* Returns 0 if the host has not rebooted, or if `span_ns` is 0. */
+static struct mono after_boot(const struct core *core, uint64_t span_ns)
+{
+    const struct mono booted = core->config.booted;
+    return booted.ns != 0 && span_ns != 0 ? mono_add(booted, span_ns) : (struct mono){0};
+}
+
+static struct mono unchecked_ends(const struct core *core, uint8_t vip)
+{
+    return after_boot(core, core->config.vips[vip].is_unchecked ? UNCHECKED_NS : 0);
+}
+
+/* Every start calls the notify scripts, which may need startup_delay to copy a database. */
+static struct mono startup_ends(const struct core *core)
+{
+    return mono_add(core->started_at, core->config.startup_delay_ns);
+}
+
+static struct mono end_of_new_delay(const struct core *core, uint8_t vip)
+{
+    return mono_add(mono_max(core->now, startup_ends(core)),
+                    core->config.vips[vip].preempt_delay_ns);
+}
+
+/* --- The holder --- */
+
+/* May a check of the VIP or its group have failed on the peer that holds it? */
+static bool has_failed_on(const struct core *core, uint8_t vip, uint8_t holder)
+{
+    return members_has_failed_check(core, holder) &&
+           members_entry(core, holder, vip)->delay.is_unaffected == 0;
+}
+
+/* Does this node outrank the holder only because a check with a weight has failed there? With
+ * `never`, as with keepalived's nopreempt, a weight moves nothing. */
+static bool has_lost_by_weight(const struct core *core, uint8_t vip,
+                               const struct group_fitness *group)
+{
+    const uint8_t holder = election_other_holder(core, vip);
+    if (holder == NODE_NONE || core->config.vips[vip].preempt_delay_ns >= DELAY_NEVER_NS)
+        return false;
+    const uint8_t priority = members_entry(core, holder, vip)->priority;
+    EACH_BIT (check, group->checks.passing) {
+        const struct core_check *config = &core->config.checks[check];
+        if (config->id != ID_NONE && config->id == core->members[holder].record.failed_check)
+            return priority < group->priority && priority - config->weight >= group->priority;
+    }
+    return false;
+}
+
+/* --- The answer --- */
+
+static void keep_later(struct delay_finding *longest, enum delay_kind kind, struct mono until)
+{
+    static const enum reason reasons[DELAY_KIND_COUNT] = {
+        [DELAY_BOOTED] = REASON_STARTUP_DELAY, [DELAY_STARTED] = REASON_STARTUP_DELAY,
+        [DELAY_PREEMPT] = REASON_DELAYED,      [DELAY_UNSTEADY] = REASON_DELAYED,
+        [DELAY_UNCHECKED] = REASON_BOOT_DELAY,
+    };
+    if (mono_before(longest->until, until))
+        *longest = (struct delay_finding){
+            kind, kind == DELAY_BOOTED ? VIP_READY_NO : VIP_READY_VACANT, reasons[kind], until};
+}
+
+static void add_preemption_delays(const struct core *core, uint8_t vip,
+                                  struct delay_finding *longest)
+{
+    const struct delay *delay = &core->delays[vip];
+    keep_later(longest, is_pending(core, startup_ends(core)) ? DELAY_STARTED : DELAY_PREEMPT,
+               delay->ready_at);
+    if (!is_pending(core, mono_max(delay->steady_at, unchecked_ends(core, vip))))
+        return;
+    const uint8_t holder = election_other_holder(core, vip);
+    if (holder != NODE_NONE && has_failed_on(core, vip, holder))
+        return;
+    keep_later(longest, DELAY_UNSTEADY, delay->steady_at);
+    keep_later(longest, DELAY_UNCHECKED, unchecked_ends(core, vip));
+}
+
+struct delay_finding delay_find(const struct core *core, uint8_t vip,
+                                const struct group_fitness *group)
+{
+    const struct delay_finding none = {DELAY_NONE, VIP_READY_YES, REASON_NONE, core->now};
+    const uint64_t vips = group_remaining_vips(core, vip);
+    struct delay_finding ret = none;
+    EACH_BIT (other, vips)
+        keep_later(&ret, DELAY_BOOTED, core->delays[other].claims_at);
+    if (ret.kind != DELAY_NONE)
+        return ret;
+    EACH_BIT (other, vips)
+        add_preemption_delays(core, other, &ret);
+    if (ret.kind == DELAY_NONE || take_applies(core, vip, group) ||
+        group_would_relieve(core, vip, group) || has_lost_by_weight(core, vip, group))
+        return none;
+    return ret;
+}
+
+/* A bond or a virtual switch may pass nothing for some seconds after a boot, even after it has
+ * worked. A node that is alone when startup_delay ends therefore listens once more, as keepalived
+ * does. The added second is for the kernel's next ARP request. */
+struct mono delay_listening_ends(const struct core *core, uint8_t vip)
+{
+    const bool may_have_peers = core->size > 1 || core->config.is_open;
+    if (!core->phases.is_booting || !may_have_peers || core->config.pause_tolerance_ns == 0 ||
+        lease_is_used(core))
+        return (struct mono){0};
+    const uint64_t span_ns = core->config.pause_tolerance_ns + NS_PER_S;
+    const struct mono claims_at = core->delays[vip].claims_at;
+    struct mono ret = {0};
+    if (!core->peer_heard)
+        ret = mono_add(mono_max(core->started_at, core->arbiters[vip].vip_hello.since), span_ns);
+    if (claims_at.ns == 0 || is_pending(core, claims_at) ||
+        members_live(core) != BIT(core->config.self))
+        return ret;
+    bool may_run = !core->peer_heard;
+    EACH_BIT (node, core->nodes & ~BIT(core->config.self))
+        may_run |= core->members[node].state != MEMBER_LEFT;
+    return may_run ? mono_max(ret, mono_add(claims_at, span_ns)) : ret;
+}
+
+/* --- What the peers learn --- */
+
+/* Would this node have the VIP, or be its standby, without the delay? Other delays go unreported,
+ * because each second of a countdown costs a signature. */
+static bool is_noticeable(const struct core *core, uint8_t vip, const struct group_fitness *group,
+                          const struct delay_finding *finding)
+{
+    const struct core_vip *config = &core->config.vips[vip];
+    const uint8_t self = core->config.self;
+    if (finding->kind == DELAY_NONE || (config->candidates & BIT(self)) == 0 || group->lacks_role)
+        return false;
+    if (finding->kind == DELAY_BOOTED)
+        return true;
+    const uint8_t holder = election_other_holder(core, vip);
+    if (holder == NODE_NONE || core->draft.vips[vip].ready == VIP_READY_NO ||
+        mono_elapsed(finding->until, core->now) > UINT16_MAX * NS_PER_S) /* `never` */
+        return false;
+    return election_prefers(core, vip, self, holder) ||
+           (core->spread.is_active && election_compare(core, vip, self, holder) == 0);
+}
+
+struct record_delay delay_record_field(const struct core *core, uint8_t vip,
+                                       const struct group_fitness *group)
+{
+    const struct delay_finding finding = delay_find(core, vip, group);
+    struct record_delay ret = {0};
+    if (is_noticeable(core, vip, group, &finding)) {
+        ret.kind = (uint8_t)finding.kind;
+        ret.seconds = (uint16_t)((mono_elapsed(finding.until, core->now) - 1) / NS_PER_S + 1);
+    }
+    if (entry_has_vip(&core->draft.vips[vip]) && !group->has_failed)
+        ret.is_unaffected = health_failed_check(core) != ID_NONE ? 1 : 0;
+    return ret;
+}
+
+/* --- Starts and ends --- */
+
+void delay_start(struct core *core, uint8_t vip)
+{
+    core->delays[vip].ready_at = end_of_new_delay(core, vip);
+}
+
+static bool may_prolong(const struct core *core, uint8_t vip)
+{
+    const struct delay *delay = &core->delays[vip];
+    const uint8_t holder = election_other_holder(core, vip);
+    return is_pending(core, mono_max(delay->ready_at, delay->steady_at)) && holder != NODE_NONE &&
+           !has_failed_on(core, vip, holder);
+}
+
+/* While spreading, the delays start together. Otherwise this node would take another VIP as its
+ * share, in place of the one that has to wait. */
+void delay_prolong(struct core *core, uint8_t check)
+{
+    uint64_t waiting = 0;
+    uint64_t checked = 0;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        if (may_prolong(core, vip)) {
+            waiting |= BIT(vip);
+            checked |= (group_checks(core, vip) & BIT(check)) != 0 ? BIT(vip) : 0;
+        }
+    }
+    EACH_BIT (vip, checked != 0 && core->spread.is_active ? waiting : checked)
+        core->delays[vip].steady_at = end_of_new_delay(core, vip);
+}
+
+/* A slow check must not use up preempt_delay. This happens once for each VIP, so a check that a
+ * later reload adds or edits does not restart the delay. */
+void delay_note_results(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        struct delay *delay = &core->delays[vip];
+        if (!delay->had_results && !group_fitness(core, vip).is_pending) {
+            delay->had_results = true;
+            delay_start(core, vip);
+        }
+    }
+}
+
+/* A silent candidate does not count as drained: this node's own network may be at fault. */
+static bool are_others_drained(const struct core *core, uint8_t vip)
+{
+    const uint64_t others =
+        core->config.vips[vip].candidates & core->nodes & ~BIT(core->config.self);
+    EACH_BIT (node, others)
+        if (!members_is_live(core, node) || members_entry(core, node, vip) == NULL ||
+            election_tier(core, vip, node) != TIER_DRAINED)
+            return false;
+    return others != 0;
+}
+
+void delay_step(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        struct delay *delay = &core->delays[vip];
+        if (is_pending(core, delay->claims_at) &&
+            (core->takes[vip].is_own || are_others_drained(core, vip)))
+            delay->claims_at = (struct mono){0};
+    }
+}
+
+/* A reload may shorten a delay, but neither lengthens nor restarts one. */
+void delay_reload(struct core *core, const struct core_reload *reload)
+{
+    const struct mono claims_at = after_boot(core, core->config.startup_delay_ns);
+    for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
+        struct delay *delay = &core->delays[vip];
+        const struct mono latest = end_of_new_delay(core, vip);
+        if ((reload->vips & BIT(vip)) != 0)
+            *delay = (struct delay){.claims_at = claims_at, .ready_at = latest};
+        delay->claims_at = mono_min(delay->claims_at, claims_at);
+        delay->ready_at = mono_min(delay->ready_at, latest);
+        delay->steady_at = mono_min(delay->steady_at, latest);
+    }
+}
+
+/* Returns when the VIP's published countdown changes. */
+static struct mono next_second(const struct core *core, uint8_t vip)
+{
+    if (core->draft.vips[vip].delay.kind == DELAY_NONE)
+        return (struct mono){0};
+    const struct group_fitness group = group_fitness(core, vip);
+    const uint64_t left_ns = mono_elapsed(delay_find(core, vip, &group).until, core->now);
+    return left_ns == 0 ? (struct mono){0} : mono_add(core->now, (left_ns - 1) % NS_PER_S + 1);
+}
+
+struct mono delay_deadline(const struct core *core)
+{
+    struct mono ret = MONO_NEVER;
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
+        const struct delay *delay = &core->delays[vip];
+        const struct mono ends[] = {delay->claims_at,   delay->ready_at,
+                                    delay->steady_at,   unchecked_ends(core, vip),
+                                    startup_ends(core), next_second(core, vip)};
+        for (size_t i = 0; i < ARRAY_SIZE(ends); i++)
+            ret = is_pending(core, ends[i]) ? mono_min(ret, ends[i]) : ret;
+    }
+    return ret;
+}

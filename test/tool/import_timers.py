@@ -140,7 +140,9 @@ class Preemption(Delays):
         self.assertEqual(delays(1, "nopreempt", "preempt_delay 5"), ["9s"])
 
     def test_variables_are_advised_the_wait_unless_the_default_delay_covers_it(self):
-        for variable, delay, is_advised in (("NOTIFY=/bin/true", "15s", False),
+        for variable, delay, is_advised in (("PRIORITY=200", "15s", False),
+                                            ("NOTIFY=/bin/true", "never", False),
+                                            ("NOTIFY=/container/service/notify.sh", "15s", False),
                                             ("CHECK_PORT=80", "4s", True),
                                             ("ADVERT_INT=10", "40s", True)):
             done = run("-", data=f"KEEPALIVED_VIRTUAL_IPS=10.1.0.9\nKEEPALIVED_{variable}".encode())

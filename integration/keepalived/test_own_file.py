@@ -218,8 +218,9 @@ def test_prepare_accepts_a_floating_address_for_which_nobody_answers(make_hosts)
     hosts.start(command=START)
     hosts.each(f"sed -i s/{VIP}/203.0.113.9/ {CONF} && systemctl reload keepalived")
     hosts.master.shell("systemctl stop keepalived")
-    hosts.backup.shell(f"sed -i 's/^vrrp_instance/global_defs {{\\nvrrp_startup_delay 60\\n}}\\n&/' "
-                       f"{CONF} && systemctl restart keepalived && {IMPORT} >{RESULT}", (0, 1))
+    text = hosts.backup.path(CONF).read_text()
+    hosts.backup.put(CONF, "global_defs {\nvrrp_startup_delay 60\n}\n" + text)
+    hosts.backup.shell(f"systemctl restart keepalived && {IMPORT} >{RESULT}", (0, 1))
     assert "vipgossipd is running" in hosts.backup.shell(PREPARE)
 
 
@@ -255,7 +256,7 @@ def test_prepare_refuses_another_network_namespace_and_its_remedy_works(make_hos
     host.put(f"{server_host.UNITS}/vipgossipd.service.d/lb.conf", f"[Service]\n{setting}\n")
     host.shell(f"systemctl daemon-reload && {PREPARE}")
     host.shell("systemctl stop keepalived")
-    hosts.cluster.wait_until(lambda: VIP in host.shell("ip -n lb address"), "vipgossipd has the VIP")
+    hosts.cluster.wait_until(lambda: VIP in host.shell("ip -n lb address"), "vipgossipd serves")
 
 
 @pytest.mark.parametrize("command", ("/etc/keepalived/check", "sh /etc/keepalived/check"))

@@ -66,6 +66,11 @@ class Limits(Conversions):
                 ("a b\n" * 250000 + VIP, "32 MiB"),
                 (repeat("A{}_KEEPALIVED_X: 1\n", 40000) + variables, "4,096"),
                 (repeat("A{}_KEEPALIVED_X: 1\n", 40000) + variables + "KEEPALIVED_X: 1\n", "4,096"),
+                (repeat("vrrp_script c{} {{\nscript a\n}}\n", 20000) + instance(
+                    "10.1.0.9", inside="track_script {\n" + repeat("c{}\n", 20000) + "}"),
+                 "32 checks"),
+                (instance("10.1.0.9", inside="unicast_peer {\n" + repeat("{address}\n", 65) + "}"),
+                 "64 peers"),
                 (f"include {'{a,b}' * 30}\n{VIP}", "256 files"),
                 (f"include {'{' * 30}a{',b}' * 30}\n{VIP}", "256 files"),
                 (f"~SEQ(I, 19000) include {'{a,b}' * 8}\n{VIP}", "20000 lines"),

@@ -415,6 +415,8 @@ static void convert_track_entry(struct collection *all, struct track track,
     const bool is_interface = track.kind == TRACK_INTERFACE;
     struct plan_check check;
 
+    if (note_find_refusal(plan->notes) != NULL)
+        return;
     if (is_interface)
         track.member.text = plan_device(plan, track.node, track.member.text);
     if (!track_find(plan, &track) || !apply_weight_rules(plan, &track, section) ||

@@ -267,8 +267,12 @@ static void find_source(struct plan *plan, int node)
 
 static void join_add(struct plan *plan, const char *address)
 {
-    if (plan->join_count < NODES_MAX && !value_is_among(plan->join, plan->join_count, address))
+    if (value_is_among(plan->join, plan->join_count, address))
+        return;
+    if (plan->join_count < NODES_MAX)
         plan->join[plan->join_count++] = arena_text(plan->arena, address, strlen(address));
+    else
+        note_refuse(plan->notes, NULL, "there are more than %d peers", NODES_MAX);
 }
 
 /* Adds an instance's peers to `join`. Returns true if it has peers, and all are known nodes. */

@@ -81,6 +81,16 @@ def test_a_node_that_has_held_a_vip_does_not_wait_as_after_a_boot(make_cluster, 
     timing.assert_below((time.monotonic() - begin) * 1000, 10000, "the start")
 
 
+@each_fixture_with("state/boot")
+def test_a_note_with_another_boot_id_shows_a_boot(make_cluster, fixture):
+    scene = restore(make_cluster, fixture, startup_delay="10m")
+    for name in ("state/boot", "control.sock.held"):
+        (scene.node.directory / name).write_bytes(fixture.files[name].replace(
+            fixture.reported["boot_id"].encode(), b"0" * 36))
+    scene.cluster.wait_until(scene.cluster.start("n2")["n2"].status, "n2 runs")
+    assert "the host has booted" in scene.node.log_text()
+
+
 @pytest.mark.long
 def test_the_newest_fixture_has_every_file_that_this_version_stores(tmp_path):
     stored.record(tmp_path / "now")

@@ -219,6 +219,24 @@ def test_what_a_node_keeps_is_read_by_the_other_version(mixed, programs, version
     cluster.settle("n1", seconds=30)
 
 
+@timing.sensitive()
+def test_the_earlier_version_ignores_the_boot_note_and_the_delay_of_a_peer(mixed, programs):
+    cluster = mixed(["this", "earlier"])
+    node = cluster["n1"]
+    node.stop_cleanly()
+    cluster.wait_holder("n2")
+    node.socket.with_name("control.sock.held").unlink()  # as after a reboot
+    cluster.start("n1").wait_agreed("n2")
+    cluster.wait_until(lambda: node.status()["vips"][0]["delays"], "n1 waits after its boot")
+    with safety.critical():
+        cluster.quiet(3, lambda: cluster.holders() == {"n2"})
+    peer = cluster["n2"].status()
+    assert peer["vips"][0]["standbys"] == 1 and not peer["counters"]["drops"].get("malformed")
+    note = (node.state / "boot").read_text()
+    exchange(cluster, "n1", programs["earlier"])
+    assert (node.state / "boot").read_text() == note
+
+
 @pytest.mark.parametrize("is_container", (False, True), ids=("host", "container"))
 @pytest.mark.parametrize("version", VERSIONS)
 @timing.sensitive()

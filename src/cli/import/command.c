@@ -92,7 +92,8 @@ struct reading {
 /* Returns true if the file is one of this host's keepalived. */
 static bool is_local(const struct reading *reading, const char *file)
 {
-    return reading->has_no_operand || reading->own.pid != 0 || local_is_keepalived_path(file);
+    return reading->has_no_operand || reading->own.daemon.shares_network ||
+           local_is_keepalived_path(file);
 }
 
 static void note_braces(struct plan *plan, const struct tree *tree)
@@ -116,10 +117,10 @@ static void host_add(const struct reading *reading, const char *file, const char
     expand.given_count = reading->count;
     expand.is_local = is_local(reading, file);
     expand.has_no_lines = is_container;
-    if (reading->own.pid != 0 && strcmp(file, reading->own.options.file) == 0)
+    if (reading->own.daemon.pid != 0 && strcmp(file, reading->own.options.file) == 0)
         expand.base.root = "";
     expand_read(&expand, file, text);
-    if (reading->own.pid != 0)
+    if (reading->own.daemon.pid != 0)
         own_file_compare_includes(&reading->own, &expand);
     note_braces(plan, &expand.tree);
     if (plan->host_count == HOSTS_MAX)
@@ -147,7 +148,7 @@ static void read_configuration(const struct reading *reading, const char *file, 
     struct notes unused = {.arena = reading->plan->arena};
     struct expand expand;
 
-    if (is_local(reading, file)) {
+    if (reading->own.daemon.pid != 0 || is_local(reading, file)) {
         const char *id = reading->own.options.id;
 
         host_add(reading, file, text, arena_text(unused.arena, id, strlen(id)), false);
@@ -213,7 +214,7 @@ static bool is_not_configuration(struct plan *plan, const char *file, const char
 /* Sets reading->own for a file on the command line. Returns false if that is ambiguous. */
 static bool find_reader(struct reading *reading, const struct import_file *file)
 {
-    reading->own.pid = 0;
+    reading->own.daemon = (struct daemon){0};
     return file->stream != NULL ||
            own_file_find_reader(file->name,
                                 reading->count == 1 || local_is_keepalived_path(file->name),

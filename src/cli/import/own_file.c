@@ -22,7 +22,6 @@ struct choice {
     bool may_guess;
     struct own_file *best;
     int rank;
-    bool is_in_unit;
     bool is_ambiguous;
 };
 
@@ -49,16 +48,15 @@ static void consider(void *arg, const struct daemon *daemon)
             choice->path == NULL || strcmp(options.id, choice->best->options.id) != 0;
         return;
     }
-    *choice->best = (struct own_file){daemon->pid, options};
+    *choice->best = (struct own_file){*daemon, options};
     choice->rank = rank;
-    choice->is_in_unit = daemon->is_in_unit;
     choice->is_ambiguous = false;
 }
 
 /* Without a running keepalived, leaves the defaults of the installed one in `choice->best`. */
 static void choose(struct choice *choice)
 {
-    choice->best->pid = 0;
+    choice->best->daemon = (struct daemon){0};
     daemons_read_options("", 0, &choice->best->options);
     daemons_visit(consider, choice);
 }
@@ -82,27 +80,27 @@ bool own_file_find(FILE *err, struct own_file *ret)
     struct stat status;
 
     choose(&choice);
-    if (ret->pid == 0) {
+    if (ret->daemon.pid == 0) {
         report_default(path, err);
         return true;
     }
     if (choice.is_ambiguous)
         return CLI_FAIL(false, err, "several keepalived daemons are running.\n" ASK);
     if (!daemons_has_file(&ret->options, path) || strncmp(path, "/proc/", strlen("/proc/")) == 0)
-        return CLI_FAIL(false, err, "keepalived (pid %ld) %s.\n" ASK, ret->pid,
+        return CLI_FAIL(false, err, "keepalived (pid %ld) %s.\n" ASK, ret->daemon.pid,
                         ret->options.is_relative
                             ? "was started with a relative path to its configuration"
                             : "reads a file that this host does not have under the same name");
     default_file_find("", NULL, usual);
-    if (!choice.is_in_unit && !daemons_has_file(&ret->options, usual) &&
+    if (!ret->daemon.is_in_unit && !daemons_has_file(&ret->options, usual) &&
         stat(usual, &status) == 0 && status.st_size > 0)
         return CLI_FAIL(false, err,
                         "keepalived (pid %ld) runs outside keepalived.service and reads %s, but %s "
                         "exists too.\n" ASK,
-                        ret->pid, path, usual);
+                        ret->daemon.pid, path, usual);
     if (strcmp(path, DEFAULT_FILE_USUAL) != 0)
         cli_error(err, "converting %s, which the running keepalived (pid %ld) reads.", path,
-                  ret->pid);
+                  ret->daemon.pid);
     return true;
 }
 
@@ -153,5 +151,5 @@ void own_file_compare_includes(const struct own_file *own, const struct expand *
                     "keepalived (pid %ld) sees other included files than this host, such as %s. "
                     "Copy its files into one directory, for example with 'docker cp', and pass the "
                     "copy, as in 'vipgossip import FILE'",
-                    own->pid, b != NULL ? b->path + strlen(options->root) : a->path);
+                    own->daemon.pid, b != NULL ? b->path + strlen(options->root) : a->path);
 }

@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 struct own_file {
-    long pid; /* of the keepalived that reads it, or 0 if none does */
+    struct daemon daemon; /* the keepalived that reads it; all zero if none does */
     struct daemon_options options;
 };
 

@@ -148,8 +148,10 @@ static bool may_fail_over(const struct script *script, const struct shell_comman
 
     if (value_is_in(SUCCEEDING, value_base_name(program)) || strchr(program, '=') != NULL)
         return false;
-    if (has_word(command, "drain ") || strpbrk(program, "/$") != NULL)
-        return !value_is_in(MANAGERS, value_base_name(program)) || !has_word(command, "stop ");
+    if (has_word(command, "drain "))
+        return true;
+    if (strpbrk(program, "/$") != NULL)
+        return fnmatch("@(?(/usr)/?(s)bin|/etc/init.d)/*", program, FNM_EXTMATCH) != 0;
     while (shell_read_command(&shell, &one))
         if (find_definition(&one) != NULL && strcmp(find_definition(&one), program) == 0)
             return true;

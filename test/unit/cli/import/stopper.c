@@ -37,6 +37,7 @@ static void test_a_stop_that_ends_in_success_is_found(void **state)
         DEAD STOP "; exit 0; fi; exit 1",
         DEAD STOP "; else test -e /run/off && exit 1; fi",
         DEAD STOP "; systemctl stop nginx; NOW=$(date); logger $NOW; fi",
+        DEAD STOP "; /usr/bin/curl -d down alerts; fi; exit 0",
         DEAD "killall keepalived; fi; exit 0",
         DEAD "pkill -9 keepalived; logger down; fi",
         DEAD "kill $(cat /run/keepalived.pid); sleep 1; fi",

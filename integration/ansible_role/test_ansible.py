@@ -59,7 +59,7 @@ def fleet(request, tmp_path_factory):
                "n2": one.inventory["vipgossip"]["hosts"]["n2"]}
         first = {"vipgossip": {**one.inventory["vipgossip"], "hosts": two}}
         good(one.play("deploy", "--check", "--diff", inventory=first))
-        assert not (one.directory / "vipgossip-lab.key").exists()
+        assert not (one.directory / ".vipgossip-lab.key").exists()
         assert not one.hosts["n1"].path("etc/vipgossip").exists()
         good(one.play("deploy", inventory=first))
         one.settle(nodes=("n1", "n2"))
@@ -111,7 +111,7 @@ def test_first_run_opened_the_firewall_and_left_the_key_to_the_daemon_alone(flee
         assert key.read_text() == fleet.key()
         assert key.stat().st_mode & 0o777 == 0o640
         assert fleet.hosts[name].tool("status").returncode == 0
-    assert (fleet.directory / "vipgossip-lab.key").stat().st_mode & 0o777 == 0o600
+    assert (fleet.directory / ".vipgossip-lab.key").stat().st_mode & 0o777 == 0o600
 
 
 @with_both
@@ -128,7 +128,7 @@ def test_second_run_changes_nothing_also_with_the_key_file_in_a_vault(fleet):
     password = fleet.directory / "password"
     password.write_text("not a secret\n")
     vault = ["--vault-password-file", str(password)]
-    file, key = fleet.directory / "vipgossip-lab.key", fleet.key()
+    file, key = fleet.directory / ".vipgossip-lab.key", fleet.key()
     fleet.controller.run("ansible-vault", "encrypt", *vault, file)
     try:
         assert key.strip() not in file.read_text()

@@ -163,6 +163,23 @@ def test_key_from_a_vault_needs_no_file(controller):
     assert not list(controller.directory.glob("*.key"))
 
 
+@pytest.mark.parametrize("existing", (None, "vipgossip-lab.key", ".vipgossip-lab.key"))
+def test_a_new_key_is_hidden_from_the_inventory_and_an_existing_one_is_used(controller, existing):
+    if existing:
+        (controller.directory / existing).write_text(f"{KEY}\n")
+    assert controller.run_tasks("key_load", {}).returncode == 0
+    [key] = controller.directory.glob("*.key")
+    assert key.name == (existing or ".vipgossip-lab.key")
+    assert (key.read_text() == f"{KEY}\n") == bool(existing)
+
+
+def test_the_role_knows_which_configuration_may_contain_a_secret():
+    yaml = pytest.importorskip("yaml")
+    form = yaml.safe_load((ROLE / "vars/main.yml").read_text())["__vipgossip_secret_form"]
+    for line in (*config.WITHOUT_SECRET, *config.WITH_SECRET):
+        assert bool(re.search(form, line)) == (line in config.WITH_SECRET), line
+
+
 def test_a_preview_reads_the_key_file_and_does_not_warn_if_there_is_none(controller):
     key = controller.directory / "vipgossip-lab.key"
     (controller.directory / "show.yml").write_text(json.dumps([{
@@ -356,7 +373,8 @@ def test_a_host_gets_the_tarball_if_apt_cannot_install_the_libraries(controller,
 
 
 def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluster):
-    """Ansible runs on the host itself: its one node gets a check of Docker's socket."""
+    """Ansible runs on the host itself: its one node gets a check of Docker's socket, and one with a
+    password."""
     if ansible.missing():
         pytest.skip(ansible.missing())
     cluster = make_cluster(1)
@@ -372,7 +390,8 @@ def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluste
         "vipgossip_cluster": cluster.config["cluster"], "vipgossip_install": "none",
         "vipgossip_vips": [{"name": name, "address": vip["address"]}
                            for name, vip in cluster.config["vip"].items()],
-        "vipgossip_checks": [{"name": "engine", "docker": "/srv/docker.sock"}]}}}}))
+        "vipgossip_checks": [{"name": "engine", "docker": "/srv/docker.sock"},
+                             {"name": "db", "exec": ["/bin/true", "-phunter2"]}]}}}}))
     engine = mock_docker.Engine(host.root / "srv/docker.sock", "1.43").join("n1")
     cluster.closers.append(engine.close)
     host.boot()
@@ -383,15 +402,17 @@ def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluste
     def deploy():
         """The daemon's process, and how much was changed."""
         done = host.call("env", "LC_ALL=C.UTF-8", "HOME=/root", "ansible-playbook", "-i",
-                         "/srv/hosts.yml", "/srv/ansible/deploy.yml", seconds=ansible.PLAY_SECONDS)
+                         "/srv/hosts.yml", "--diff", "-v", "/srv/ansible/deploy.yml",
+                         seconds=ansible.PLAY_SECONDS)
         result = ansible.Result(done)
-        assert result.code == 0, result.text
+        assert result.code == 0 and "hunter2" not in result.text, result.text
+        assert (host.root / "etc/vipgossip/vipgossip.conf").stat().st_mode & 0o777 == 0o640
         return host.show("MainPID"), result.changed()
 
     before = host.show("MainPID")
     after, _ = deploy()
     assert after != before
-    assert [check["ok"] for check in host.facts()["checks"]] == [True]
+    assert [check["ok"] for check in host.facts()["checks"]] == [True, True]
     assert deploy() == (after, {})
 
 

@@ -258,7 +258,7 @@ class Fleet:
 
     def key(self):
         """The cluster key on the controller."""
-        return (self.directory / "vipgossip-lab.key").read_text()
+        return (self.directory / ".vipgossip-lab.key").read_text()
 
     def files(self):
         """What is configured on each node of the inventory."""

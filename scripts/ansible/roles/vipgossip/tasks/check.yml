@@ -125,9 +125,9 @@
   ansible.builtin.debug:
     msg: >-
       WARNING: the cluster key {{ vipgossip_key_path }} is in the inventory folder
-      {{ __vipgossip_exposing | first }}, where Ansible reads it as a host name and prints it. Move
-      the file out of that folder, and set vipgossip_key_path to its new place. If other people can
-      read Ansible's output, then run rotate-key.yml.
+      {{ __vipgossip_exposing | first }}, where Ansible reads it as a host name and prints it. Put
+      a dot before the file's name, and also in vipgossip_key_path if you have set that. If other
+      people can read Ansible's output, then run rotate-key.yml.
   vars:
     __vipgossip_exposing: >-
       {%- set path = vipgossip_key_path | expanduser | realpath -%}

@@ -94,11 +94,11 @@
         mode: "{{ '0640' if __vipgossip_is_secret | bool else '0644' }}"
         validate: "{{ __vipgossip_daemon }} -t -c %s"
       vars:
-        __vipgossip_is_secret: "{{ '://' in vipgossip_options.values() | flatten | join(' ')
-          or vipgossip_webhook_proxy | default('', true) | length > 0 }}"
-      # A diff would also show a URL that is being removed.
+        __vipgossip_is_secret: "{{ lookup('ansible.builtin.template', 'vipgossip.conf.j2')
+          is search(__vipgossip_secret_form) }}"
+      # A diff would also show a secret that is being removed.
       diff: "{{ ansible_diff_mode and not __vipgossip_is_secret | bool
-        and __vipgossip_former.results[1].stdout is not search('hook(_proxy)? *=.*://') }}"
+        and __vipgossip_former.results[1].stdout is not search(__vipgossip_secret_form) }}"
       register: __vipgossip_conf_written
 
     # An unchanged configuration was not validated above.
@@ -136,7 +136,7 @@
       diff: false
       vars:
         __vipgossip_is_secret: "{{ item.item != 'vipgossip.conf'
-          or item.stdout is search('hook(_proxy)? *=.*://') }}"
+          or item.stdout is search(__vipgossip_secret_form) }}"
       when: item.rc == 0
       loop: "{{ __vipgossip_former.results }}"
 

@@ -8,7 +8,7 @@ import pytest
 
 from lab import daemon, paths, timing
 
-SECRETS = ("hunter2", "swordfish", "bearer-of-news", "letmein1", "open-", "sesame")
+SECRETS = ("hunter2", "swordfish", "bearer-of-news", "letmein1", "open-", "sesame", "in-the-path")
 
 
 def report(node, *arguments, env=None):
@@ -21,7 +21,7 @@ def report(node, *arguments, env=None):
 @timing.sensitive()
 def test_report_has_everything_but_secrets(make_cluster):
     cluster = make_cluster(3, check={
-        "web": {"http": "http://me:hunter2@10.77.0.1:1/health?token=swordfish", "weight": -1,
+        "web": {"http": "http://me:hunter2@10.77.0.1:1/in-the-path?token=swordfish", "weight": -1,
                 "header": ["Authorization: Bearer bearer-of-news"]},
         **{f"odd{number}": {"http": f"http://me:open-{sign}sesame@10.77.0.1:1/", "weight": -1}
            for number, sign in enumerate("'/#?")},
@@ -80,7 +80,7 @@ def test_report_of_a_file_with_a_typo_has_no_secret(make_cluster):
     cluster.start()
     cluster.wait_until(node.status, "n1 answers")
     good = node.file.read_text()
-    node.file.write_text(f'hook = "PWD=hunter2 {"long " * 20}"\n{good}')
+    node.file.write_text(f'hook_timeout = "hunter2 {"long " * 20}"\n{good}')
     assert "hunter2" in node.tool("reload").stderr  # which the daemon remembers
     node.file.write_text(f"hook = /usr/bin/mysqladmin -pswordfish!1 ping\n{good}")
     text = report(node).stdout

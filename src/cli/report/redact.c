@@ -174,9 +174,27 @@ static void hide(struct printer *printer, const char *text, size_t length)
     (void)fputs(SECRET_HIDDEN, printer->out);
 }
 
-/* Prints a URL without "user:password@", query and fragment. A password may contain any byte, so
- * everything up to the line's last @ is hidden. If that @ is in the query or after the URL, only
- * the scheme is shown. */
+/* Prints "HOST/PATH?" without the path, which may be a token. Without a host, it is a socket's. */
+static void print_location(struct printer *printer, const char *text, size_t length)
+{
+    const bool has_mark = length > 0 && strchr("?#", text[length - 1]) != NULL;
+    const char *end = text + length - (has_mark ? 1 : 0);
+    const char *slash = memchr(text, '/', (size_t)(end - text));
+
+    if (slash == NULL || slash == text || slash + 1 == end) {
+        show(printer, text, length);
+        return;
+    }
+    show(printer, text, (size_t)(slash - text));
+    /* With its slash, or a path such as /health would hide that word in the whole report. */
+    redact_add(printer->secrets, slash, (size_t)(end - slash));
+    (void)fputs("/" SECRET_HIDDEN, printer->out);
+    show(printer, end, (size_t)(text + length - end));
+}
+
+/* Prints only the scheme, host and port of a URL. A password may contain any byte, so everything up
+ * to the line's last @ is hidden. If that @ may be in the path or the query, or is after the URL,
+ * only the scheme is shown. */
 static void print_url(struct printer *printer, const char *text, size_t length)
 {
     const char *end = text + length;
@@ -188,12 +206,12 @@ static void print_url(struct printer *printer, const char *text, size_t length)
     const char *query = mark < end ? mark + 1 : end;
 
     show(printer, text, (size_t)(rest - text));
-    if (host >= query) {
+    if (host >= query || memchr(rest, '/', (size_t)(host - rest)) != NULL) {
         hide(printer, rest, (size_t)(end - rest));
         return;
     }
     hide(printer, rest, (size_t)(host - rest));
-    show(printer, host, (size_t)(query - host));
+    print_location(printer, host, (size_t)(query - host));
     hide(printer, query, (size_t)(end - query));
 }
 

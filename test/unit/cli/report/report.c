@@ -46,7 +46,7 @@ static void test_a_configuration_is_shown_without_what_is_secret_in_it(void **st
                    "\"}\nfall = 3");
     assert_printed("hook = \"/bin/hook token\"", "hook = \"/bin/hook " SECRET_HIDDEN "\"");
     assert_printed("http = \"https://me:pw@host/a?token=x\"",
-                   "http = \"https://" SECRET_HIDDEN "@host/a?" SECRET_HIDDEN "\"");
+                   "http = \"https://" SECRET_HIDDEN "@host/" SECRET_HIDDEN "?" SECRET_HIDDEN "\"");
     assert_printed("http = \"http://host/a?user=me@example.com&token=x\"",
                    "http = \"http://" SECRET_HIDDEN "\"");
     /* The daemon takes a non-breaking blank for one, too. */
@@ -54,7 +54,10 @@ static void test_a_configuration_is_shown_without_what_is_secret_in_it(void **st
     assert_printed("exec\xC2\xA0= {\"/bin/x\", \"y\"}",
                    "exec\xC2\xA0= {\"/bin/x\", \"" SECRET_HIDDEN "\"}");
     assert_printed("http = http://host:80/a?token=x\n",
-                   "http = http://host:80/a?" SECRET_HIDDEN "\n");
+                   "http = http://host:80/" SECRET_HIDDEN "?" SECRET_HIDDEN "\n");
+    assert_printed("http = \"http://host/\"", "http = \"http://host/\"");
+    assert_printed("docker = \"/run/docker.sock\"", "docker = \"/run/docker.sock\"");
+    assert_printed("docker = \"unix:///run/docker.sock\"", "docker = \"unix:///run/docker.sock\"");
     assert_printed("password = hunter2\nkey_file = \"/k\"",
                    "password = " SECRET_HIDDEN "\nkey_file = \"/k\"");
 }
@@ -113,6 +116,12 @@ static void test_no_password_and_no_typo_shows_a_secret(void **state)
         "http = \"http://me:XX?XX@XX@host/\"",
         "http = 'http://me:XX'XX@host/'",
         "http = http://me:XX,XX@host/",
+        "http = \"https://host/ping/XX\"",
+        "http = \"https://[fd00::1]:80/XX/fail#top\"",
+        "http = \"https://host/XX@XX/XX\"",
+        "http = \"https://host/XX/@XX\"",
+        "http = \"HTTPS://host/XX\"",
+        "http = host/XX",
         "tcp = \"me:XX@host:3306\"",
         "hooks = {\"/bin/true\", \"https://host/push/XX\"}",
         "hook = \"https://host/push/XX\"",

@@ -121,7 +121,7 @@ class Receiver(http.server.BaseHTTPRequestHandler):
 
 @unittest.skipUnless(shutil.which("curl"), "curl is not installed")
 class UptimeKuma(unittest.TestCase):
-    def push(self, code, text):
+    def push(self, code, text, file_format=None):
         """What Uptime Kuma is told when `vipgossip status` prints `text` and exits with `code`."""
         server = socketserver.TCPServer(("127.0.0.1", 0), Receiver)
         server.asked = []
@@ -132,7 +132,11 @@ class UptimeKuma(unittest.TestCase):
                                encoding="ascii")
             program.chmod(0o755)
             url = f"http://127.0.0.1:{server.server_address[1]}/api/push/abc?status=up&msg=OK&ping="
-            done = output(FILES / "uptime-kuma", url, env={
+            argument = url
+            if file_format:
+                argument = pathlib.Path(directory, "kuma.url")
+                argument.write_bytes(file_format.format(url).encode())
+            done = output(FILES / "uptime-kuma", argument, env={
                 "PATH": f"{directory}:{os.environ['PATH']}", "no_proxy": "127.0.0.1"})
         server.server_close()
         self.assertEqual((done.returncode, done.stderr), (0, ""))
@@ -146,6 +150,10 @@ class UptimeKuma(unittest.TestCase):
         self.assertEqual(self.push(1, "WARNING: node n2 is dead")["status"], "up")
         self.assertEqual(self.push(2, "CRITICAL: nobody holds it")["status"], "down")
         self.assertEqual(self.push(3, "UNKNOWN: no daemon answers")["status"], "down")
+
+    def test_the_url_can_be_in_a_file_however_that_was_saved(self):
+        for file_format in ("{}\n", "{}", '\ufeff# Kuma\r\n"{}"\r\n'):
+            self.assertEqual(self.push(0, "OK", file_format)["status"], "up")
 
 
 class Manual(unittest.TestCase):
@@ -173,6 +181,9 @@ class Manual(unittest.TestCase):
         for prefix in self.PREFIXES:
             self.assertIn(f"{prefix}/share/vipgossip/monitoring", path)
             self.assertIn(f"{prefix}/bin", path)
+
+    def test_no_job_has_a_url_that_cron_would_log(self):
+        self.assertEqual([block for block in self.blocks if re.search(r"\* root .*://", block)], [])
 
     def test_the_sudo_rule_allows_the_check_and_nothing_else(self):
         rule, = [block for block in self.blocks if "NOPASSWD: " in block]

@@ -112,21 +112,6 @@ def test_a_docker_run_line_outlasts_a_restart_of_docker(swarm, measure, line):
             host.sh(f"docker stop {name}; docker rm -f {name}; docker volume rm -f vipgossip")
 
 
-def test_a_line_without_a_key_offers_the_same_one_at_each_restart(swarm):
-    host = swarm.all[3]
-    [line] = [one for one in pages.daemon_lines("docs/DOCKER.md") if "KEEPALIVED_" in one]
-    container = host.sh(line.replace("-e VIPGOSSIP_KEY ", ""))
-
-    def offers():
-        found = host.sh(f"docker logs {container} 2>&1 | grep -o 'VIPGOSSIP_KEY=.*=' || :").split()
-        return found if len(found) >= 3 else None
-
-    try:
-        assert len(set(until(offers, "three starts"))) == 1
-    finally:
-        host.sh(f"docker rm -f {container}")
-
-
 def test_the_mock_engine_says_what_a_real_one_says(swarm, tmp_path):
     host, mock = swarm.all[3], mock_docker.Engine(tmp_path / "socket")
     events = []

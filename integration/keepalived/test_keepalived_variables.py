@@ -311,12 +311,12 @@ def test_our_own_variables_work_beside_theirs(run):
 
 
 @timing.sensitive()
-def test_without_a_password_it_says_which_line_to_add(run):
+def test_without_a_password_it_logs_no_key_but_how_to_generate_one(run):
     node = run("n1", KEEPALIVED_PASSWORD=None)
     node.assert_exit(2)
-    line = next(word for word in node.log_text().split() if word.startswith("VIPGOSSIP_KEY="))
-    nodes = [run(name, KEEPALIVED_PASSWORD=None, VIPGOSSIP_KEY=line.partition("=")[2])
-             for name in ("n1", "n2")]
+    assert "vipgossip keygen" in node.log_text() and "=" not in node.log_text()
+    key = lab_cluster.keygen().strip()
+    nodes = [run(name, KEEPALIVED_PASSWORD=None, VIPGOSSIP_KEY=key) for name in ("n1", "n2")]
     wait_well(run, nodes)
 
 

@@ -133,6 +133,30 @@ def test_what_root_alone_may_read_is_read_at_start_and_at_each_reload(make_machi
 
 @pytest.mark.root("boot systemd")
 @timing.sensitive()
+def test_other_users_can_read_only_a_configuration_without_a_secret(make_machine):
+    one = make_machine()
+    plain = (one.root / "etc/vipgossip/vipgossip.conf").read_text()
+
+    def is_public(name):
+        return one.call("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "cat",
+                        f"/etc/vipgossip/{name}").returncode == 0
+
+    one.write("vipgossip.conf", f"{plain}{config.WITH_SECRET[0]}\n", 0o644)
+    for name in ("chat.url", "token"):
+        one.write(name, "http://127.0.0.1:1/topic\n", 0o644)
+    one.boot()
+    assert not any(map(is_public, ("vipgossip.conf", "chat.url", "token")))
+    invalid = 'webhok = "http://127.0.0.1:1/topic"'
+    for line in (*config.WITHOUT_SECRET, *config.WITH_SECRET, invalid):
+        one.write("vipgossip.conf", f"{plain}{line}\n", 0o644)
+        assert (reload(one)[0] == 0) == (line != invalid), line
+        assert is_public("vipgossip.conf") == (line in config.WITHOUT_SECRET), line
+    one.write("vipgossip.conf", plain, 0o600)  # as import leaves it; the group is vipgossip by now
+    assert reload(one)[0] == 0 and not is_public("vipgossip.conf")
+
+
+@pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_the_doctor_needs_nothing_that_the_start_does_by_itself(make_machine):
     """After keygen and a file, before the first start."""
     one = make_machine()

@@ -153,6 +153,19 @@ def test_a_token_among_the_arguments_is_not_repeated(tmp_path):
         assert done.returncode != 0 and "(hidden)" in said and token[:12] not in said, words
 
 
+@pytest.mark.parametrize("mistake", [
+    'http = "htp://me:hunter2@host/hunter2"', 'http = "http://host/a b/hunter2"',
+    "http = http://host/ hunter2", "exec = /usr/bin/mysqladmin -phunter2",
+    'exec = "MYSQL_PWD=hunter2 mysqladmin ping"', 'exec = "mysqladmin -phunter2 ping"',
+    'http = "http://host/"  header = Authorization: hunter2'])
+def test_the_error_for_a_mistyped_check_does_not_repeat_its_password(tmp_path, mistake):
+    file = tmp_path / "vipgossip.conf"
+    file.write_text(f"cluster = a\nvip b {{ address = 10.0.0.9 }}\ncheck c {{ {mistake} }}\n")
+    done = subprocess.run((paths.DAEMON, "-t", "-c", file), capture_output=True, text=True,
+                          timeout=20, check=False)
+    assert f"{file}:3: " in done.stderr and "hunter2" not in done.stderr
+
+
 @timing.sensitive()
 def test_the_output_of_programs_keeps_its_letters_and_loses_secrets_and_controls(make_cluster):
     cluster = make_cluster(1)

@@ -71,7 +71,6 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
     const char *obstacle = launch_obstacle();
     struct conf_error error;
     const char *file;
-    char key[256];
 
     if (obstacle != NULL) {
         report_error(options, obstacle);
@@ -81,12 +80,11 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
         return START_EXIT_CONF;
     if (options->action == OPTIONS_GROUPS && file != NULL)
         groups_grant_read(file);
-    if (reader_read(file, options->node, conf, &error) < 0) {
+    const bool is_valid = reader_read(file, options->node, conf, &error) >= 0;
+    if (options->action == OPTIONS_GROUPS && file != NULL)
+        groups_hide_secrets(file, is_valid ? conf : NULL);
+    if (!is_valid) {
         report_error(options, error.text);
-        if (file == NULL &&
-            conf_environment_offer_key(options->action == OPTIONS_TEST ? NULL : CONF_STATE_DIR, key,
-                                       sizeof(key)))
-            report_error(options, key);
         return START_EXIT_CONF;
     }
     if (options->action == OPTIONS_TEST)

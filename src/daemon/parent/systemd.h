@@ -21,3 +21,7 @@ int groups_join(const struct conf *conf);
 /* Lets the group of the unit's user read a configuration file that only root can read, for example
  * because of a strict umask. A file that belongs to another group is left alone. */
 void groups_grant_read(const char *path);
+
+/* Hides a configuration file from other users if it may contain a password or a token. `conf` is
+ * its content, or NULL if it is invalid, and so could contain anything. */
+void groups_hide_secrets(const char *path, const struct conf *conf);

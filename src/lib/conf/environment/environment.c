@@ -21,16 +21,13 @@
 #include "conf/image.h"
 #include "text/buffer.h"
 #include "text/secret.h"
-#include "text/textfile.h"
 
 #include <ctype.h>
-#include <fcntl.h>
 #include <regex.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #define PREFIX         "VIPGOSSIP_"
@@ -40,8 +37,6 @@
 #define KUBERNETES_PATTERN                                                 \
     "^[^=]*_(SERVICE_HOST=|SERVICE_PORT(_[^=]+)?=|PORT=(tcp|udp|sctp)://|" \
     "PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?=)"
-
-#define OFFER_FILE "offered.key"
 
 static int set_peer(struct conf_target *target, const struct conf_place *place, const char *text)
 {
@@ -354,7 +349,8 @@ int conf_environment_read(struct conf_draft *draft)
     if (draft->conf.key_file[0] == '\0' && draft->conf.key_text[0] == '\0')
         return conf_fail(&place,
                          PREFIX "KEY or " PREFIX "KEY_FILE is required; generate a key with "
-                                "'vipgossip keygen' and use it on every node");
+                                "'vipgossip keygen' and use it on every node; in Docker, run "
+                                "'docker run --rm IMAGE vipgossip keygen'");
     return 0;
 }
 
@@ -451,48 +447,5 @@ bool conf_environment_ignored(const char *file, char *text, size_t size)
             text, size, PREFIX "VIRTUAL_IPS is not set, so a configuration file is needed");
     else
         (void)buffer_append_or_mark(text, size, "the configuration is read from a file");
-    return true;
-}
-
-static bool load_offered_key(const char *path, uint8_t ret[static KEY_BYTES])
-{
-    char text[CONF_KEY_TEXT + 1];
-    const ssize_t length = textfile_read(path, O_NOFOLLOW, text, sizeof(text));
-    return length > 0 && conf_key_parse(text, (size_t)length, ret) == 0;
-}
-
-/* Saves the generated key. Errors are ignored: the next start then suggests a different key. */
-static void save_offered_key(const char *directory, const char *path, const char *text)
-{
-    (void)mkdir(directory, 0700);
-    (void)unlink(path);
-    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    if (fd < 0)
-        return;
-    (void)dprintf(fd, "%s\n", text);
-    (void)close(fd);
-}
-
-bool conf_environment_offer_key(const char *directory, char *text, size_t size)
-{
-    uint8_t key[KEY_BYTES];
-    char base64[CONF_KEY_TEXT];
-    char path[CONF_PATH_MAX + sizeof("/" OFFER_FILE)] = "";
-    if (!conf_environment_is_source() || getenv("VIPGOSSIP_KEY") != NULL ||
-        getenv("VIPGOSSIP_KEY_FILE") != NULL || getenv("VIPGOSSIP_CONFIG") != NULL ||
-        conf_keepalived_has_password() || sodium_init() < 0)
-        return false;
-    if (directory != NULL)
-        (void)snprintf(path, sizeof(path), "%s/" OFFER_FILE, directory);
-    const bool is_new = directory == NULL || !load_offered_key(path, key);
-    if (is_new)
-        randombytes_buf(key, sizeof(key));
-    conf_key_text(key, base64);
-    if (is_new && directory != NULL)
-        save_offered_key(directory, path, base64);
-    (void)snprintf(text, size,
-                   "generated a new key; add this same line to the environment of every node: "
-                   "VIPGOSSIP_KEY=%s",
-                   base64);
     return true;
 }

@@ -386,15 +386,6 @@ static bool uses_password(const struct image_variable *all)
            password != NULL && !is_default_password(password->text);
 }
 
-bool conf_keepalived_has_password(void)
-{
-    struct image_variable *all = read_variables();
-    const bool result = uses_password(all);
-
-    free_variables(all);
-    return result;
-}
-
 void conf_keepalived_wipe_password(void)
 {
     char name[NAME_BYTES];

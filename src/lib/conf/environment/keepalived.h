@@ -17,8 +17,6 @@ int conf_keepalived_apply(enum image_role role, struct conf_target *target);
 int conf_keepalived_finish(struct conf_target *target);
 /* Updates the settings that depend on this host's addresses. */
 void conf_keepalived_adapt(struct conf *conf);
-/* Returns true if the cluster key is derived from a keepalived password. */
-bool conf_keepalived_has_password(void);
 /* Overwrites and unsets the variables that hold a password. */
 void conf_keepalived_wipe_password(void);
 /* Returns the path of an existing keepalived.conf or its template, or NULL. */

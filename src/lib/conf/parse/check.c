@@ -100,20 +100,8 @@ static int parse_container(struct conf_input *in)
     return 0;
 }
 
-/* Reports an invalid URL without its credentials and query, which may be secret. */
-static int fail_url(const struct conf_place *place, const char *text)
-{
-    const char *at = strrchr(text, '@');
-    const char *shown = at != NULL ? at : text;
-    const size_t length = strcspn(shown, "?");
-    return conf_fail(place,
-                     "\"%s%.*s\" is not a valid URL; expected http:// or https://, such as "
-                     "http://127.0.0.1:8080/health",
-                     at != NULL ? "..." : "", length < 64 ? (int)length : 64, shown);
-}
-
 /* Accepts more than conf_url_parse(). A URL that libcurl refuses makes its
- * check fail, but does not stop the daemon. */
+ * check fail, but does not stop the daemon. No message quotes the URL, which may have a token. */
 static int parse_url(struct conf_input *in)
 {
     const bool is_http =
@@ -121,7 +109,8 @@ static int parse_url(struct conf_input *in)
     const struct conf_url url = conf_url_split(in->text);
     if (!is_http || url.authority[0] == '\0' || strchr(in->text, ' ') != NULL ||
         has_control_characters(in->text))
-        return fail_url(in->place, in->text);
+        return conf_fail(in->place, "not a valid URL; expected http:// or https:// and no spaces, "
+                                    "such as http://127.0.0.1:8080/health");
     if (conf_typo_is_other_port(in->text, url.path) &&
         memchr(url.authority, ':', (size_t)(url.path - url.authority)) == NULL)
         return conf_fail(in->place, "a URL has its port after a colon, not after #");

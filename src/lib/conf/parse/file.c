@@ -195,8 +195,11 @@ static bool takes_secret_url(const char *key)
 static int fail_after_value(const struct conf_place *place, const struct conf_keyword *key,
                             const struct conf_token *token)
 {
-    const int length = shown_length(token);
-    if (takes_secret_url(key->name)) /* the token may be the rest of the URL */
+    /* The token may be the rest of a value that is secret. */
+    const bool is_shown = (key->flags & CONF_SHOW) != 0;
+    const char *text = is_shown ? token->begin : "text";
+    const int length = is_shown ? shown_length(token) : (int)strlen(text);
+    if (takes_secret_url(key->name))
         return conf_fail(place, "%s: unexpected text after the value; write one URL in quotes",
                          key->name);
     if (key == conf_keyword(CONF_SECTION_POOL, "address") && token->begin[0] == '-')
@@ -205,13 +208,13 @@ static int fail_after_value(const struct conf_place *place, const struct conf_ke
         return conf_fail(
             place,
             "%s: unexpected %.*s; put multiple values in braces, such as %s = {\"A\", \"B\"}",
-            key->name, length, token->begin, key->name);
+            key->name, length, text, key->name);
     if (token->kind == CONF_TOKEN_COMMA)
         return conf_fail(place, "%s: unexpected comma after the value; remove it", key->name);
     return conf_fail(place,
                      "%s: unexpected %.*s after the value; quote a value that contains spaces, and "
                      "put no space between a number and its unit",
-                     key->name, length, token->begin);
+                     key->name, length, text);
 }
 
 static int advance(struct parser *parser)

@@ -68,7 +68,7 @@ static void test_a_value_that_needs_quotes_says_so(void **state)
         {"check x { http = http://a/b=c }",
          "f.conf:1: http: unexpected = after http://a/(hidden); quote a value that contains ="},
         {"check x { contains = is ready }",
-         "f.conf:1: contains: unexpected ready after the value; quote a value that contains "
+         "f.conf:1: contains: unexpected text after the value; quote a value that contains "
          "spaces, and put no space between a number and its unit"},
         {"interval = 1 s", "f.conf:1: interval: unexpected s after the value; quote a value that "
                            "contains spaces, and put no space between a number and its unit"},

@@ -50,11 +50,6 @@ struct conf_dropped_script {
  * images' own default script is expected to be missing. */
 bool conf_environment_dropped_script(struct conf_dropped_script *ret);
 
-/* If the configuration comes from the environment but has no key, writes a message that suggests a
- * generated key, and returns true. Unless `directory` is NULL, the key is saved there, so that the
- * next start suggests the same one. */
-bool conf_environment_offer_key(const char *directory, char *text, size_t size);
-
 /* Overwrites the variables that hold a key or password; /proc would show them even after
  * unsetenv. */
 void conf_environment_wipe_key(void);

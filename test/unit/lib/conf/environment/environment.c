@@ -257,7 +257,7 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
     static const struct refused cases[] = {
         {{BASE},
          "VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE is required; generate a key with 'vipgossip keygen' "
-         "and use it on every node"},
+         "and use it on every node; in Docker, run 'docker run --rm IMAGE vipgossip keygen'"},
         {{BASE, KEY, {"KEY_FILE", "/k"}},
          "VIPGOSSIP_KEY: set either VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE, not both"},
         {{BASE, {"KEY", "short"}}, "VIPGOSSIP_KEY: " NO_KEY},
@@ -270,7 +270,7 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
          "PEERS, JOIN, PRIORITY, PRIORITIES, VIRTUAL_IPS, POOL, "
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, PREEMPT_DELAY, DOCKER, FOLLOW, "
          "CHECK_TCP, CHECK_HTTP, CHECK_DNS, WEBHOOK, WEBHOOK_FILE, WEBHOOK_PROXY, NODE, "
-         "PAUSE_TOLERANCE, SPREAD, KERNEL_LEASE"},
+         "PAUSE_TOLERANCE, STARTUP_DELAY, SPREAD, KERNEL_LEASE"},
         {{BASE, KEY, {"PRIO", "7"}},
          "VIPGOSSIP_PRIO: unknown variable; did you mean VIPGOSSIP_PRIORITY? Valid names after "
          "VIPGOSSIP_: CONFIG, CLUSTER, KEY, KEY_FILE, PORT, INTERVAL, LOG_LEVEL, MIN_NODES, "
@@ -279,7 +279,7 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
          "INTERFACE, MODE, KEEP_CONNECTIONS, TICKLE, PREEMPT, "
          "PREEMPT_DELAY, DOCKER, FOLLOW, CHECK_TCP, CHECK_HTTP, CHECK_DNS, WEBHOOK, WEBHOOK_FILE, "
          "WEBHOOK_PROXY, NODE, "
-         "PAUSE_TOLERANCE, SPREAD, KERNEL_LEASE"},
+         "PAUSE_TOLERANCE, STARTUP_DELAY, SPREAD, KERNEL_LEASE"},
         {{BASE, KEY, {"CLUSTER", "''"}}, "VIPGOSSIP_CLUSTER: empty; give it a value or unset it"},
         {{BASE, KEY, {"DOCKER", "docker.sock"}},
          "VIPGOSSIP_DOCKER: \"docker.sock\" is not a socket path; expected an absolute path of at "

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define KEY    "VIPGOSSIP_KEY=AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA="
 #define OURS   KEY, "VIPGOSSIP_VIRTUAL_IPS=10.0.0.9"
@@ -143,23 +142,6 @@ static void test_listed_peers_stay_on_the_default_port(void **state)
     assert_int_equal(conf.port, 7112);
 }
 
-static void test_the_key_that_is_offered_is_kept_for_the_next_start(void **state)
-{
-    char directory[] = "/tmp/vg-offer-XXXXXX";
-    char path[64], first[256], second[256];
-
-    (void)state;
-    assert_non_null(mkdtemp(directory));
-    assert_non_null(
-        strstr(READ("VIPGOSSIP_PEERS=10.0.0.1", "VIPGOSSIP_VIRTUAL_IPS=10.0.0.9"), "is required"));
-    assert_true(conf_environment_offer_key(directory, first, sizeof(first)));
-    assert_true(conf_environment_offer_key(directory, second, sizeof(second)));
-    (void)snprintf(path, sizeof(path), "%s/offered.key", directory);
-    assert_int_equal(unlink(path), 0);
-    assert_int_equal(rmdir(directory), 0);
-    assert_string_equal(first, second);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -170,7 +152,6 @@ int main(void)
         cmocka_unit_test(test_with_their_variables_a_node_without_a_check_waits_before_it_preempts),
         cmocka_unit_test(test_the_router_id_selects_the_port),
         cmocka_unit_test(test_listed_peers_stay_on_the_default_port),
-        cmocka_unit_test(test_the_key_that_is_offered_is_kept_for_the_next_start),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -333,24 +333,13 @@ static void test_what_cannot_be_is_refused_with_the_remedy(void **state)
         read_bad_environment(cases[i].variables, cases[i].message);
 }
 
-static void test_a_missing_key_is_offered_anew_without_a_directory(void **state)
+static void test_a_missing_key_names_the_command_that_generates_one(void **state)
 {
     (void)state;
     skip_beside_a_default_file();
     static const char *const without[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
                                           "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", NULL};
-    static const char *const with[] = {COMPOSE, NULL};
-    char first[256], second[256];
-    read_bad_environment(without, "is required");
-    assert_true(conf_environment_offer_key(NULL, first, sizeof(first)));
-    assert_true(conf_environment_offer_key(NULL, second, sizeof(second)));
-    assert_non_null(strstr(first, "VIPGOSSIP_KEY="));
-    assert_string_not_equal(first, second);
-    setenv("VIPGOSSIP_KEY", strstr(first, "KEY=") + 4, 1);
-    struct conf_error error;
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
-    read_good_environment(with);
-    assert_false(conf_environment_offer_key(NULL, first, sizeof(first)));
+    read_bad_environment(without, "vipgossip keygen");
 }
 
 static void collect(void *arg, const char *text)
@@ -484,7 +473,7 @@ int main(void)
         cmocka_unit_test(test_a_script_changes_no_setting_that_must_match_on_all_nodes),
         cmocka_unit_test(test_the_addresses_of_a_pool_get_the_script_only_without_a_vip),
         cmocka_unit_test(test_what_cannot_be_is_refused_with_the_remedy),
-        cmocka_unit_test(test_a_missing_key_is_offered_anew_without_a_directory),
+        cmocka_unit_test(test_a_missing_key_names_the_command_that_generates_one),
         cmocka_unit_test(test_every_variable_is_taken_or_named),
         cmocka_unit_test(test_a_tracked_interface_that_no_check_can_express_is_reported),
         cmocka_unit_test(test_the_password_does_not_stay_in_the_environment),

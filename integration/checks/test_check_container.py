@@ -82,6 +82,9 @@ def test_a_global_service_without_a_standby_is_a_warning_after_a_reboot(followin
     reboot(cluster, "n2", task)
     for name in cluster.nodes:
         wait_status(cluster, name, 1, "VIP web has no standby: role check proxy passes on no other")
+    second.containers.remove(task)  # as after several failed attempts to start another
+    second.emit(None)
+    cluster.quiet(1, lambda: cluster["n2"].status()["status"] == "warning")
     task = second.node_task("proxy", health="starting")
     wait_status(cluster, "n2", 1, "a container of proxy is starting")
     task.turn("healthy")

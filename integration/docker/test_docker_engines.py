@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Real Docker engines in a real swarm of three: n1, which is preferred, is a worker; n2 and n3 are
 the managers. Run by `scripts/test --long docker`."""
+import shutil
 import signal
 
 import pytest
@@ -104,6 +105,58 @@ def test_an_engine_that_is_killed_loses_the_vip(lab):
     assert "is down" in failure(cluster, "n1")
     swarm.engines["n1"].start()
     cluster.wait_holder("n1", seconds=PATIENCE)
+
+
+def follow(cluster, swarm, service):
+    for name, node in cluster.nodes.items():
+        assert node.stop() == 0
+        node.write_config({**cluster.config, "check": {"follow": {
+            "container": service, "docker_socket": str(swarm.engines[name].socket), "role": True}}})
+    cluster.start()
+
+
+def wait_verdicts(cluster, names, level, cause):
+    for name in names:
+        def agrees():
+            status = cluster[name].status()
+            return status and (status["status"], status["vips"][0]["verdict_cause"]) == (
+                level, cause)
+        cluster.wait_until(agrees, f"{name} says {level}, for {cause}", seconds=PATIENCE)
+
+
+def test_only_a_global_service_needs_a_standby(lab, tmp_path):
+    """A paused node starts no task, and knows the service's mode only from an exited one."""
+    cluster, swarm = lab
+    files = {name: node.file.read_text() for name, node in cluster.nodes.items()}
+    shutil.copy("/bin/busybox", tmp_path)
+    for engine in swarm.engines.values():
+        engine.import_root(tmp_path, "localhost:0/idle")
+    create = ["service", "create", "-q", "--no-resolve-image", "--network=host",
+              "--stop-signal=KILL"]
+    idle = ["localhost:0/idle", "/busybox", "sleep", "1h"]
+    try:
+        swarm.leader.docker(*create, "--name=one", "--constraint=node.role==worker", *idle)
+        follow(cluster, swarm, "one")
+        wait_verdicts(cluster, cluster.nodes, "ok", "no_role")
+
+        swarm.leader.docker(*create, "--name=all", "--mode=global", *idle)
+        follow(cluster, swarm, "all")
+        wait_verdicts(cluster, cluster.nodes, "ok", None)
+        for name in ("n2", "n3"):
+            swarm.update(name, "pause")
+            task = swarm.engines[name].docker("ps", "-q").stdout.strip()
+            swarm.engines[name].docker("kill", task)
+        follow(cluster, swarm, "all")
+        wait_verdicts(cluster, cluster.nodes, "warning", "no_role")
+        swarm.update("n2", "active")
+        wait_verdicts(cluster, cluster.nodes, "ok", None)
+    finally:
+        swarm.leader.docker("service", "rm", "one", "all", check=False)
+        for name, node in cluster.nodes.items():
+            swarm.update(name, "active")
+            node.stop()
+            node.file.write_text(files[name])
+        cluster.start().wait_holder("n1", seconds=PATIENCE)
 
 
 def test_managers_without_a_majority_change_nothing(lab):

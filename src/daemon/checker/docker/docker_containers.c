@@ -333,8 +333,6 @@ void containers_find_similar(struct containers *containers, const char *json, si
     size_t i;
 
     containers->similar[0] = '\0';
-    if (json_is_array(list) && containers->count == 0)
-        containers->is_global = false;
     json_array_foreach(list, i, item)
     {
         const char *service = docker_string(json_object_get(item, "Labels"), LABEL_SWARM_SERVICE);

@@ -100,8 +100,10 @@ struct containers {
     unsigned count;
     struct endings endings;       /* only for pools */
     bool is_listed;               /* at least one listing has ended */
-    bool is_global;               /* the last container seen is a task of a global Swarm service */
     char similar[IPC_DETAIL_MAX]; /* a local service whose name contains `name` */
+    /* The last container seen was a task of a global Swarm service. This outlasts the container,
+     * which a swarm removes after a few failed attempts to start its successor. */
+    bool is_global;
 };
 
 struct containers_reply {

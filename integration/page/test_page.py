@@ -313,6 +313,17 @@ def test_the_page_says_so_while_the_server_has_no_event_stream_left(three, serve
 
 
 @timing.sensitive()
+def test_the_restart_of_a_standby_is_not_shown_as_a_change(three, page):
+    three["n1"].drain()
+    three.wait_holder("n2")
+    three["n1"].undrain()
+    page.wait_text("#vips", r"held by n1\s+last change")
+    three["n2"].stop_cleanly()
+    three.start("n2")
+    page.wait_text("#vips", r"held by n1\s+for at least")
+
+
+@timing.sensitive()
 def test_a_priority_for_one_vip_is_shown(make_cluster, serve, browser):
     cluster = make_cluster(2, vip={"db": {"address": ["10.77.0.101"],
                                   "node": {"n2": {"priority": 250}}}})

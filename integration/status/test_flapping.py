@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""A node retries an address that another program has, and status does not call that flapping."""
+"""What status counts as flapping: no retry of another program's address, and no restart."""
 import pytest
 
 from lab import timing
@@ -45,3 +45,22 @@ def test_a_vip_that_had_a_holder_is_not_flapping_while_a_node_retries_its_hosts_
     cluster["n1"].stop_cleanly()
     wait_faults(cluster, "n2", FLAPPING)
     assert not cluster["n2"].vip()["flapping"]
+
+
+@timing.sensitive()
+@pytest.mark.two_holders("a partition")
+def test_a_standby_that_has_restarted_counts_the_same_moves_as_the_others(three):
+    def counts():
+        return {name: three[name].vip()["moves"] for name in ("n2", "n3")}
+
+    three["n3"].stop_cleanly()
+    three.start("n3")
+    three.settle("n1")
+    assert counts() == {"n2": 0, "n3": 0}
+    assert "held by n1 for at least" in three["n3"].tool("status").stdout
+    assert "at least" not in three["n1"].tool("status").stdout
+    three.net.isolate("n1")
+    three.wait_until(lambda: counts() == {"n2": 1, "n3": 1}, "both have counted the failover")
+    assert not three["n3"].vip()["since_is_minimum"]
+    three.net.heal()
+    three.settle("n1")

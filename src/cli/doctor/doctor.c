@@ -214,7 +214,6 @@ static void fetch_status(struct doctor *doctor)
     if (status == NULL)
         return;
     snapshot_check_files(status);
-    status->lacks_units = doctor->status->lacks_units;
     snapshot_free(doctor->status);
     doctor->status = status;
 }

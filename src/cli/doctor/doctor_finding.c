@@ -2,6 +2,7 @@
 /* Collects the findings of a check, and formats the remedies that depend on the deployment. */
 #include "doctor.h"
 
+#include "host/installed.h"
 #include "text/buffer.h"
 #include "text/utf8.h"
 
@@ -86,9 +87,8 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
 void doctor_guess_deployment(struct doctor *doctor)
 {
     struct snapshot *ret = doctor->status;
-    char unit[DOCTOR_FILE_MAX];
 
-    ret->lacks_units = !doctor_has_systemd(doctor) || !doctor_read_unit(doctor, unit, sizeof(unit));
+    ret->lacks_units = installed_lacks_units(doctor->root);
     ret->socket = doctor->socket;
     ret->config_file = doctor->file;
     ret->environment = doctor->file == NULL;

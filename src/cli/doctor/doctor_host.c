@@ -4,6 +4,7 @@
 
 #include "common/array.h"
 #include "common/number.h"
+#include "host/installed.h"
 #include "text/textfile.h"
 
 #include <ctype.h>
@@ -303,22 +304,15 @@ void doctor_sysctl_name(const char *interface, char name[static 16])
 
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
 {
-    static const char *const places[] = {
-        "/etc/systemd/system/vipgossipd.service",
-        "/usr/local/lib/systemd/system/vipgossipd.service",
-        "/usr/lib/systemd/system/vipgossipd.service",
-        "/lib/systemd/system/vipgossipd.service",
-    };
+    const char *path = installed_find_unit(doctor->root);
 
-    for (size_t i = 0; i < ARRAY_SIZE(places); i++)
-        if (doctor_read(doctor, text, size, "%s", places[i]))
-            return true;
-    return false;
+    text[0] = '\0';
+    return path != NULL && doctor_read(doctor, text, size, "%s", path);
 }
 
 bool doctor_has_systemd(const struct doctor *doctor)
 {
-    return doctor_exists(doctor, "/run/systemd/system");
+    return installed_has_systemd(doctor->root);
 }
 
 bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit)

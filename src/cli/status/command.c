@@ -146,7 +146,8 @@ static void print_holder(const struct snapshot_vip *vip, FILE *line)
         (void)fputs(" has been waiting for a healthy container", line);
     else
         (void)fputs(" is moving, held by nobody", line);
-    (void)fprintf(line, " for %s", duration_from_ms(vip->since_ms).text);
+    (void)fprintf(line, " for %s%s", vip->since_is_minimum ? "at least " : "",
+                  duration_from_ms(vip->since_ms).text);
 }
 
 static size_t count_held(const struct snapshot *facts)
@@ -256,7 +257,8 @@ static void add_placement(struct table *table, const struct snapshot_vip *vip)
         reason = pool_is_starting(vip) ? "its container is starting" : "no container is ready";
     table_add(table, vip->holder != NULL || pool_is_starting(vip) ? COLOUR_NONE : COLOUR_RED, "%s",
               snapshot_text_or(vip->holder, problems_cannot_tell(vip) ? "unknown" : "nobody"));
-    table_add(table, COLOUR_NONE, "%s", duration_from_ms(vip->since_ms).text);
+    table_add(table, COLOUR_NONE, "%s%s", vip->since_is_minimum ? ">" : "",
+              duration_from_ms(vip->since_ms).text);
     table_add(table, vip_state_colour(vip), "%s",
               snapshot_text_or(snapshot_vip_states[vip->state], "-"));
     table_add(table, is_next_unfit ? COLOUR_YELLOW : COLOUR_NONE, "%s%s",

@@ -25,6 +25,7 @@
 #include "conf/environment.h"
 #include "conf/members.h"
 #include "host/identity.h"
+#include "host/installed.h"
 #include "host/locate.h"
 #include "ipc/alive.h"
 #include "ipc/ipc.h"
@@ -406,7 +407,8 @@ static uint8_t find_deployment(const char *file)
     const bool is_container = getenv("INVOCATION_ID") == NULL &&
                               (file == NULL || getpid() == 1 || getenv("container") != NULL);
 
-    return (file == NULL ? IPC_FROM_ENVIRONMENT : 0) | (is_container ? IPC_IN_CONTAINER : 0);
+    return (file == NULL ? IPC_FROM_ENVIRONMENT : 0) | (is_container ? IPC_IN_CONTAINER : 0) |
+           (installed_lacks_units("") ? IPC_LACKS_UNITS : 0);
 }
 
 int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title title)

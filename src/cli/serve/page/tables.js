@@ -47,11 +47,11 @@ function addressHeading(vip) {
 /* A VIP that is well shows why it has its holder; any other shows the cause of its verdict. */
 function vipState(vip, age) {
   const { tone, words } = describe(vip);
-  if (tone === 'good')
-    return [
-      badge(tone, words),
-      note([`last change ${span(vip.since_ms + age)} ago`, why(vip)].filter(Boolean).join(': ')),
-    ];
+  if (tone === 'good') {
+    const time = span(vip.since_ms + age);
+    const since = vip.since_is_minimum ? `for at least ${time}` : `last change ${time} ago`;
+    return [badge(tone, words), note([since, why(vip)].filter(Boolean).join(': '))];
+  }
   const cause = vip.verdict_reason;
   const remarks = present([
     cause && `for ${span(vip.verdict_since_ms + age)}`,

@@ -222,6 +222,7 @@ static void pack_host(const struct engine *engine, struct pack *pack)
     pack_key_bool(pack, STATUS_KEY(top, environment),
                   (engine->deployment & IPC_FROM_ENVIRONMENT) != 0);
     pack_key_bool(pack, STATUS_KEY(top, container), (engine->deployment & IPC_IN_CONTAINER) != 0);
+    pack_key_bool(pack, STATUS_KEY(top, lacks_units), (engine->deployment & IPC_LACKS_UNITS) != 0);
     pack_key_bool(pack, STATUS_KEY(top, memory_locked),
                   engine->resident.is_locked && !engine->diagnosis.host_faults.is_keeper_unlocked);
     pack_key_age(pack, STATUS_KEY(top, stranger_ms), symptoms->unknown_sender, engine->now);

@@ -124,7 +124,6 @@ struct snapshot {
     const char *socket;         /* the control socket that was queried, or NULL */
     bool is_file_newer;         /* see snapshot_check_files() */
     struct snapshot_list changed_secrets; /* likewise */
-    bool lacks_units;           /* doctor has found no systemd, or no vipgossipd.service */
     struct host host;           /* empty, unless strays_read_host() has read it */
     struct advice_footnote *footnote; /* see advice.h; NULL: commands are written in full */
     struct snapshot_vip no_vip; /* returned by failed lookups */

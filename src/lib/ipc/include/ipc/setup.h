@@ -14,6 +14,7 @@
 enum ipc_deployment {
     IPC_FROM_ENVIRONMENT = 1U << 0,
     IPC_IN_CONTAINER = 1U << 1,
+    IPC_LACKS_UNITS = 1U << 2,
 };
 
 struct ipc_setup {

@@ -90,7 +90,8 @@ def test_a_drain_keeps_connections_of_a_vip_with_a_virtual_mac(make_guests, addr
 
 @sites.both_families
 def test_the_test_packet_goes_to_the_configured_port(make_site, address):
-    site = make_site([proxmox.GuestFirewall(admits=["udp dport 7200", proxmox.SERVICE])], address)
+    site = make_site([proxmox.GuestFirewall(admits=["udp dport 7200", proxmox.SERVICE])], address,
+                     **KEEPS)
     site.configure(port=7200)
     assert drain(serve(site)) == {"n1"}
 

@@ -208,6 +208,14 @@ def test_a_slow_notify_script_finishes_and_a_hanging_one_makes_way_for_the_next_
         assert "BACKUP: timed out" in second.log_text()
 
 
+def test_a_configured_hook_timeout_still_ends_a_containers_notify_script(run):
+    node = run("n1", VIPGOSSIP_KEY=lab_cluster.KEY_EXAMPLE, VIPGOSSIP_CONFIG=f"""
+        cluster = "c"
+        hook_timeout = 200ms
+        vip "v" {{ address = "{VIP}"  notify "master" {{ exec = {{"/bin/sleep", "600"}} }} }}""")
+    run.cluster.wait_until(lambda: "MASTER: timed out" in node.log_text(), "the script is killed")
+
+
 def listen(run, name):
     """Starts a TCP server on port 53 of a host. Returns its process."""
     server = subprocess.Popen(run.cluster.net.hosts[name].ns.command(

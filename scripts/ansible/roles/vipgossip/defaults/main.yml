@@ -134,5 +134,6 @@ vipgossip_wait: 60
 # How long drain.yml waits for the node's remaining connections; 0s does not wait. They are kept for
 # that long, but at least 30 s, unless their VIP has keep_connections.
 vipgossip_drain_wait: 5m
-# Continue even if no other node can take a VIP, and allow draining several nodes at once.
+# Continue even if no other node can take a VIP, allow draining several nodes at once, and let
+# from-keepalived.yml drop notify scripts.
 vipgossip_force: false

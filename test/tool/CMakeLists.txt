@@ -12,6 +12,8 @@ set_tests_properties(tool_decode PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=
 add_test(NAME tool_import
   COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/import.py ${CMAKE_BINARY_DIR})
 set_tests_properties(tool_import PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
+add_test(NAME tool_import_privacy
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_privacy.py ${CMAKE_BINARY_DIR})
 add_test(NAME tool_import_advice
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_advice.py ${CMAKE_BINARY_DIR})
 add_test(NAME tool_import_limits

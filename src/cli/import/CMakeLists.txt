@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_library(import
-  SOURCES command.c daemons.c own_file.c result_notes.c stopper.c survey.c
+  SOURCES command.c daemons.c own_file.c privacy.c result_notes.c stopper.c survey.c
           plan/advice.c plan/patience.c plan/plan.c plan/plan_balancer.c plan/plan_check.c
           plan/plan_election.c plan/plan_network.c plan/plan_node.c plan/plan_notify.c
           plan/plan_route.c plan/plan_vip.c plan/plan_write.c plan/program.c plan/reliance.c

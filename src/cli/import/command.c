@@ -5,6 +5,7 @@
  * ./: the command
  *   command           reads the files, runs the steps, verifies the result and prints it
  *   own_file          the running keepalived's file, which is converted if the command names none
+ *   privacy           keeps the output as private as the input
  *   result_notes      notes that follow from the loaded result
  *   survey            what this host's keepalived is configured to do, for doctor and migrate
  *   daemons           the running keepalived daemons, and their command lines
@@ -72,6 +73,7 @@
 #include "plan/plan_route.h"
 #include "plan/plan_vip.h"
 #include "plan/plan_write.h"
+#include "privacy.h"
 #include "result_notes.h"
 
 #include <errno.h>
@@ -425,6 +427,7 @@ static enum import_result convert(const struct import_file *files, size_t count,
         reading.own = *own;
     if (hosts_read(&reading, files, count, streams->err)) {
         make_plan(plan);
+        privacy_protect_output(plan, files, count, streams);
         ret = finish(plan, streams->out, streams->err);
     }
     arena_clear(&arena);

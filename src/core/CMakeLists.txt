@@ -10,7 +10,7 @@ vg_library(core
           holding/wait.c
           quorum/candidate.c quorum/electorate.c quorum/lease.c quorum/prospect.c
           quorum/tally.c quorum/voter.c
-          detection/reach.c detection/suspicion.c
+          detection/probes.c detection/reach.c detection/suspicion.c
           election/delay.c election/dissent.c election/election.c election/group.c election/recovery.c
           election/shared_failure.c election/spread.c election/take.c
           health/health.c health/swarm.c health/tenancy.c

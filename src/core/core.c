@@ -54,6 +54,7 @@
  * detection/: which nodes have died or are cut off
  *   reach           whether clients can reach this node
  *   suspicion       failure detection: probe rounds and deaths
+ *   probes          when a probe on a VIP's link counts as unanswered
  *
  * election/: which node should hold a VIP
  *   delay           whether this node may claim or preempt yet, and why not
@@ -89,6 +90,7 @@
 #include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
+#include "detection/probes.h"
 #include "detection/reach.h"
 #include "detection/suspicion.h"
 #include "dispatch.h"
@@ -218,6 +220,7 @@ static struct mono other_deadline(const struct core *core)
     deadline = mono_min(deadline, linkprobe_deadline(core));
     deadline = mono_min(deadline, leftover_deadline(core));
     deadline = mono_min(deadline, reach_deadline(core));
+    deadline = mono_min(deadline, probes_deadline(core));
     deadline = mono_min(deadline, preserve_deadline(core));
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
         deadline = mono_min(deadline, arbiter_deadline(core, vip));
@@ -310,6 +313,7 @@ static void run_timers(struct core *core)
     if (outcome.must_beat)
         core->beat.next = core->now;
     health_timer(core);
+    probes_timer(core);
 }
 
 void core_step(struct core *core, const struct event *event, struct actions *ret)
@@ -375,6 +379,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     shared_failure_step(core);
     reach_step(core);
     verify_step(core);
+    probes_step(core);
     preserve_step(core, changed);
     own_compose(core);
     beat_finish(core, beats);

@@ -7,6 +7,7 @@
 #include "conflicts/linkprobe.h"
 #include "conflicts/presence.h"
 #include "conflicts/verify.h"
+#include "detection/probes.h"
 #include "detection/reach.h"
 #include "detection/suspicion.h"
 #include "election/delay.h"
@@ -144,6 +145,9 @@ void dispatch_event(struct core *core, const struct event *event)
         break;
     case EVENT_PING:
         verify_on_ping(core, event);
+        break;
+    case EVENT_SYNCED:
+        probes_on_synced(core);
         break;
     case EVENT_UNREACHABLE:
         suspicion_on_port_closed(core, event->unreachable.peer);

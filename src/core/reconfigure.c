@@ -7,6 +7,7 @@
 #include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
+#include "detection/probes.h"
 #include "detection/reach.h"
 #include "detection/suspicion.h"
 #include "election/delay.h"
@@ -105,6 +106,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     macs_reload(core, reload);
     suspicion_reload(core, reload);
     reach_reload(core, reload);
+    probes_reload(core, reload);
     tenancy_reload(core, reload);
     dissent_reload(core, reload);
     take_reload(core, reload);

@@ -117,6 +117,7 @@ struct core {
     /* Written by: detection */
     struct suspicion suspicions[NODES_MAX];
     struct mono hinted[NODES_MAX]; /* when a closed port last started a suspicion */
+    struct probes probes;
     struct reach reaches[VIPS_MAX];
     uint64_t cut_off; /* bitmask of VIPs that this node leaves to a node that reaches their link */
 

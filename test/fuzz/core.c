@@ -31,7 +31,9 @@ struct world {
     struct core_guard guard;
     struct core_config next;
     struct core_reload reload;
-    bool reloads; /* waits until the VIPs that go are given up */
+    bool reloads;       /* waits until the VIPs that go are given up */
+    bool keeper_stalls; /* it confirms no ACTION_SYNC */
+    bool owes_sync;
     struct mono now;
     struct mono raw; /* by the other clock */
     struct peer peers[NODES];
@@ -75,6 +77,10 @@ static uint32_t some_id(struct world *world)
 static void overhear(struct world *world)
 {
     const struct actions *actions = &world->guard.actions;
+    for (uint32_t i = 0; i < actions->count; i++) {
+        MUST(actions->items[i].type != ACTION_SYNC || !world->owes_sync);
+        world->owes_sync |= actions->items[i].type == ACTION_SYNC;
+    }
     for (uint8_t peer = 0; peer < world->config.node_count; peer++) {
         if ((actions->send >> peer & 1) == 0)
             continue;
@@ -111,6 +117,12 @@ static void step(struct world *world, struct event *event)
     event->raw = world->raw;
     core_guard_step(&world->guard, event);
     overhear(world);
+    while (world->owes_sync && !world->keeper_stalls && !world->guard.ended) {
+        const struct event synced = {.type = EVENT_SYNCED, .now = world->now, .raw = world->raw};
+        world->owes_sync = false;
+        core_guard_step(&world->guard, &synced);
+        overhear(world);
+    }
     if (!world->guard.ended)
         switch_over(world);
 }
@@ -470,6 +482,7 @@ static void kernel(struct world *world)
             (enum address_change)(state->pending + (failed ? ADDRESS_ADD_FAILED : 0));
         state->pending = PENDING_NONE;
     } else {
+        world->keeper_stalls = (bits & 0xF8U) == 0xF8U;
         return;
     }
     if (event.address.change == ADDRESS_ADD_FAILED || event.address.change == ADDRESS_REMOVE_FAILED)

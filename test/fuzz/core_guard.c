@@ -233,6 +233,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
     case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_TEST:
     case ACTION_LINK_PROBE: /* in mode quorum too [SPEC R49] */
+    case ACTION_SYNC:
     case ACTION_RECHECK:
     case ACTION_CHANGE:
     case ACTION_STOPPED:
@@ -406,7 +407,7 @@ void core_guard_step(struct core_guard *guard, const struct event *event)
             guard->ended = true;
         else if (action->type == ACTION_RECHECK)
             MUST(action->recheck.check < guard->config->check_count);
-        else
+        else if (action->type != ACTION_SYNC)
             check_address(guard, action, event);
     }
     if (guard->config->node_count < 64)

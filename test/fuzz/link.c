@@ -75,7 +75,8 @@ static void carry_out(struct lab *lab, const struct action *action)
         keeper_link_announce(&lab->link, vip, action->address.index);
         break;
     case ACTION_PROBE:
-        keeper_link_probe(&lab->link, vip);
+        keeper_link_probe(&lab->link, KEEPER_SLOT_PROBE,
+                          (struct ipc_message){.type = IPC_PROBE, .vip = vip});
         break;
     case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_TEST:
@@ -84,7 +85,12 @@ static void carry_out(struct lab *lab, const struct action *action)
         keeper_link_try_send(&lab->link, &(struct ipc_message){.type = IPC_LINK_PROBE, .vip = vip});
         break;
     case ACTION_VERIFY:
-        keeper_link_verify(&lab->link, vip, action->address.index);
+        keeper_link_probe(
+            &lab->link, KEEPER_SLOT_VERIFY,
+            (struct ipc_message){.type = IPC_VERIFY, .vip = vip, .address = action->address.index});
+        break;
+    case ACTION_SYNC:
+        keeper_link_sync(&lab->link);
         break;
     case ACTION_DEADLINE:
         keeper_link_deadline(&lab->link, vip, action->address.until, false);
@@ -114,10 +120,10 @@ static void step(struct lab *lab, struct event *event)
     event->now = lab->now;
     core_guard_step(&lab->guard, event);
     for (uint32_t i = 0; i < actions->count; i++)
-        if (actions->items[i].type <= ACTION_VERIFY)
+        if (actions->items[i].type <= ACTION_SYNC)
             carry_out(lab, &actions->items[i]);
     for (uint32_t i = 0; i < actions->count; i++)
-        if (actions->items[i].type > ACTION_VERIFY)
+        if (actions->items[i].type > ACTION_SYNC)
             carry_out(lab, &actions->items[i]);
 }
 
@@ -287,6 +293,13 @@ static void hear(struct lab *lab, const struct ipc_message *message)
         lab->asked[lab->asked_count++] = *message;
 }
 
+static void keeper_send(struct lab *lab, const void *bytes, size_t length)
+{
+    if (!lab->closed && length > 0 &&
+        send(lab->keeper, bytes, length, MSG_NOSIGNAL | MSG_DONTWAIT) == (ssize_t)length)
+        lab->nonsense |= !ipc_valid_from_keeper(bytes, length, VIPS, ADDRESSES);
+}
+
 static void keeper_read(struct lab *lab)
 {
     union ipc_from_engine request;
@@ -299,6 +312,8 @@ static void keeper_read(struct lab *lab)
         }
         MUST(ipc_valid_from_engine(&request, (size_t)length, VIPS));
         hear(lab, &request.message);
+        if (request.type == IPC_SYNC)
+            keeper_send(lab, &(struct ipc_message){.type = IPC_SYNCED}, sizeof(request.message));
     }
 }
 
@@ -309,13 +324,6 @@ static void checker_read(struct lab *lab)
     while (!lab->checker_closed &&
            (length = ipc_receive_raw(lab->checker, inbox, sizeof(inbox))) > 0)
         MUST(ipc_is_valid(IPC_ENGINE_TO_CHECKER, inbox, (size_t)length));
-}
-
-static void keeper_send(struct lab *lab, const void *bytes, size_t length)
-{
-    if (!lab->closed && length > 0 &&
-        send(lab->keeper, bytes, length, MSG_NOSIGNAL | MSG_DONTWAIT) == (ssize_t)length)
-        lab->nonsense |= !ipc_valid_from_keeper(bytes, length, VIPS, ADDRESSES);
 }
 
 /* The answer to a request, the oldest as a rule; it may be answered again. */

@@ -557,7 +557,7 @@ UNITS = QUORUM_UNITS | {
         "heartbeats on a second path prove reception": {"core/conflicts/leftover.c": [(
             " && core->reaches[vip].link == 0", "")]},
         "only the lifetime clears the mark": {"core/conflicts/leftover.c": [(
-            "!probes_went_unanswered(mark) && ", "")]},
+            "!probes_went_unanswered(core, vip) &&", "")]},
         "a pool address gets no mark": {"core/conflicts/leftover.c": [(
             "if (linkprobe_is_silent(core, node))",
             "if (linkprobe_is_silent(core, node) && !core->config.vips[vip].is_pooled)")]},

@@ -83,6 +83,25 @@ static void wait_is_disturbed(struct swarm *swarm, uint8_t holder)
     lose_probes(swarm, 0);
 }
 
+/* A standby's keeper stalls at some point of the wait for a silent holder's kernel [SPEC R163]. */
+static void keeper_of_standby_stalls(struct swarm *swarm, uint8_t holder)
+{
+    const struct judge *judge = &swarm->judge;
+    const uint64_t span_ns = judge_failover_ns(judge);
+    if (chance(swarm, 50)) {
+        swarm_kill_both(swarm, holder);
+    } else {
+        swarm_stall(swarm, holder, span_ns, true);
+    }
+    cluster_run(swarm->cluster, draw(swarm, judge_detection_ns(judge) + judge->lease_ns));
+    for (uint8_t node = 0; node < cluster_node_count(swarm->cluster); node++) {
+        if (node != holder && chance(swarm, 70)) {
+            swarm_freeze_keeper(swarm, node, draw(swarm, 4 * judge->interval_ns));
+        }
+    }
+    cluster_run(swarm->cluster, span_ns);
+}
+
 /* No probe gets a reply, as behind a filter that no keeper can detect. A killed daemon's closed
  * port shows that its host runs. Beside a frozen one, only the failed verifications are a warning.
  */
@@ -110,6 +129,8 @@ void swarm_silent_holder(struct swarm *swarm, uint8_t holder, uint8_t vip)
     } else if (chance(swarm, 30) && cluster_has_lifetimes(swarm->cluster) &&
                swarm->judge.available == 0) {
         probes_never_pass(swarm, holder);
+    } else if (chance(swarm, 30)) {
+        keeper_of_standby_stalls(swarm, holder);
     } else if (chance(swarm, 40)) {
         hangs_beside_unfit_voters(swarm, holder);
     } else {

@@ -7,6 +7,7 @@
 #include "base/outbox.h"
 #include "conflicts/conflict.h"
 #include "conflicts/verify.h"
+#include "detection/probes.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "holding/vip.h"
@@ -136,14 +137,16 @@ bool conflict_probe_step(struct core *core, uint8_t vip)
     action->address.holder = core->arbiters[vip].holder;
     probe->sent = core->now;
     probe->misses++;
+    probes_await(core, vip, PURPOSE_CONFLICT, RETRY_NS);
     return false;
 }
 
 struct mono conflict_probe_deadline(const struct core *core, uint8_t vip)
 {
     const struct conflict *conflict = &core->conflicts[vip];
-    return conflict->mac != MAC_NONE && conflict->probe.next.ns != 0 ? conflict->probe.next
-                                                                     : MONO_NEVER;
+    if (conflict->mac == MAC_NONE || conflict->probe.next.ns == 0)
+        return MONO_NEVER;
+    return probes_wait_ends(core, vip, PURPOSE_CONFLICT, conflict->probe.next);
 }
 
 /*
@@ -153,13 +156,12 @@ struct mono conflict_probe_deadline(const struct core *core, uint8_t vip)
  * off the network [SPEC R88].
  */
 
-/* These probes last much longer than those of a claim: after a reload the keeper first reopens its
- * sockets, which takes hundreds of milliseconds on a busy host. */
+/* No client waits for these probes, so they last much longer than those of a claim: 2 s in all. */
 #define VETTING_PROBES   6U
 #define FIRST_SPACING_NS (50 * NS_PER_MS) /* doubles after each probe */
-#define VETTING_NS       (2 * NS_PER_S)
+#define LAST_WAIT_NS     (450 * NS_PER_MS)
 
-/* The announcements wait this long for the first replies. */
+/* The announcements wait this long, for the replies to the first half of the probes. */
 #define ANNOUNCE_DELAY_NS (500 * NS_PER_MS)
 
 struct mono conflict_vet_start(struct core *core, uint8_t vip)
@@ -170,14 +172,15 @@ struct mono conflict_vet_start(struct core *core, uint8_t vip)
         return core->now;
     vetting->probes_left = VETTING_PROBES;
     vetting->next = core->now;
-    vetting->until = mono_add(core->now, VETTING_NS);
+    vetting->runs = true;
+    probes_cancel(core, vip, PURPOSE_VETTING);
     return mono_add(core->now, ANNOUNCE_DELAY_NS);
 }
 
 void conflict_vet_router(struct core *core, uint8_t vip)
 {
     struct vetting *vetting = &core->conflicts[vip].vetting;
-    if (!mono_before(core->now, vetting->until))
+    if (!vetting->runs)
         return;
     vetting->has_failed = true;
     if (core->arbiters[vip].state == VIP_HOLDING) {
@@ -191,17 +194,30 @@ void conflict_vet_step(struct core *core, uint8_t vip)
     struct vetting *vetting = &core->conflicts[vip].vetting;
     enum vip_state state = core->arbiters[vip].state;
     vetting->has_failed &= state != VIP_HOLDING;
-    if (!mono_reached(core->now, conflict_vet_deadline(core, vip)))
+    if (!vetting->runs || !mono_reached(core->now, vetting->next))
         return;
-    vetting->next =
-        mono_add(core->now, FIRST_SPACING_NS << (VETTING_PROBES - vetting->probes_left));
+    if (probes_is_pending(core, vip, PURPOSE_VETTING)) {
+        if (vetting->probes_left >= VETTING_PROBES / 2)
+            vip_announce_at(core, vip, mono_add(core->now, ANNOUNCE_DELAY_NS));
+        return;
+    }
+    if (vetting->probes_left == 0) {
+        vetting->runs = false;
+        return;
+    }
+    const uint64_t wait_ns = vetting->probes_left > 1
+                                 ? FIRST_SPACING_NS << (VETTING_PROBES - vetting->probes_left)
+                                 : LAST_WAIT_NS;
+    vetting->next = mono_add(core->now, wait_ns);
     vetting->probes_left--;
-    if (state == VIP_STANDBY || state == VIP_HOLDING)
+    if (state == VIP_STANDBY || state == VIP_HOLDING) {
         vip_send_request(core, vip, ACTION_PROBE);
+        probes_await(core, vip, PURPOSE_VETTING, wait_ns);
+    }
 }
 
 struct mono conflict_vet_deadline(const struct core *core, uint8_t vip)
 {
     const struct vetting *vetting = &core->conflicts[vip].vetting;
-    return vetting->probes_left > 0 ? vetting->next : MONO_NEVER;
+    return vetting->runs ? probes_wait_ends(core, vip, PURPOSE_VETTING, vetting->next) : MONO_NEVER;
 }

@@ -13,6 +13,7 @@ static inline bool frame_is_proxied(const struct event *event)
 /* State of a standby that probes the VIP's link because the holder is silent [SPEC R74..R76]. */
 struct linkprobe {
     bool has_neighbours; /* the keeper had a neighbour to probe */
+    bool awaits_keeper;  /* the holder is dead, but the last probe is pending [SPEC R163] */
     uint8_t holder;
     uint8_t unanswered;   /* probes since the start, or since the holder's last reply */
     uint8_t round;        /* the round of a suspicion in which the last probe was sent */
@@ -29,7 +30,7 @@ struct leftover {
     uint64_t nodes;     /* bitmask of those nodes; 0: the mark is not set */
     struct mono heard;  /* when the link last delivered a frame; 0 until one of them replies */
     enum reason waits;  /* why this node does not claim the VIP meanwhile, or REASON_NONE */
-    uint8_t misses;     /* unanswered probes that count, since the last reply */
+    uint8_t misses;     /* probes that count, since the last reply; one may be pending */
     uint8_t doubts;     /* consecutive attempts in which no other host replied either */
     bool is_virtual;    /* a virtual MAC has replied after the lease */
     bool probes_passed; /* probes were known to pass when the mark was set */
@@ -60,10 +61,10 @@ struct conflict_probe {
 
 /* Probes that check whether a VIP's new addresses are already in use after a reload. */
 struct vetting {
+    bool runs; /* replies are accepted */
     uint8_t probes_left;
     bool has_failed; /* the default gateway has one of the addresses */
     struct mono next;
-    struct mono until; /* replies are accepted until then */
 };
 
 /* An address conflict with a foreign host. `mac` is MAC_NONE if there is none. */

@@ -12,6 +12,7 @@
 #include "common/sole.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"
+#include "detection/probes.h"
 #include "detection/suspicion.h"
 #include "election/election.h"
 #include "election/group.h"
@@ -107,9 +108,11 @@ static bool silence_proves_nothing(const struct core *core, uint8_t vip)
     return !mark->probes_passed || entry_has_contact(own, CONTACT_IN_DOUBT | CONTACT_CUT_OFF);
 }
 
-static bool probes_went_unanswered(const struct leftover *mark)
+static bool probes_went_unanswered(const struct core *core, uint8_t vip)
 {
-    return mark->misses >= (leftover_has_replied(mark) ? MISSES_AFTER_REPLY : MISSES_OF_DEAD_HOST);
+    const struct leftover *mark = &core->leftovers[vip];
+    const unsigned needed = leftover_has_replied(mark) ? MISSES_AFTER_REPLY : MISSES_OF_DEAD_HOST;
+    return mark->misses >= needed + (probes_is_pending(core, vip, PURPOSE_LEFTOVER) ? 1U : 0U);
 }
 
 /* Returns the nodes whose kernel may have the addresses. A node that is heard again reports them
@@ -122,7 +125,8 @@ static uint64_t marked_nodes(const struct core *core, uint8_t vip)
         if (linkprobe_is_silent(core, node))
             ret |= BIT(node);
     EACH_BIT (node, dead_nodes(core, mark->nodes))
-        if (!probes_went_unanswered(mark) && mono_before(core->now, lifetime_ends(core, vip, node)))
+        if (!probes_went_unanswered(core, vip) &&
+            mono_before(core->now, lifetime_ends(core, vip, node)))
             ret |= BIT(node);
     return ret;
 }
@@ -237,17 +241,18 @@ static void send_probe(struct core *core, uint8_t vip, uint8_t node)
     else
         probe_kernel(core, vip, node);
     if (counts)
-        mark->misses = (uint8_t)span_min(mark->misses + 1U, MISSES_AFTER_REPLY);
+        mark->misses = (uint8_t)span_min(mark->misses + 1U, UINT8_MAX);
     mark->doubts = counts ? 0 : (uint8_t)span_min(mark->doubts + 1U, DOUBTS_MAX);
     const uint64_t spacing_ns = linkprobe_spacing_ns(&core->members[node]);
     mark->next = mono_add(core->now, mark->doubts == DOUBTS_MAX ? SLOW_SPACING_NS : spacing_ns);
+    probes_await(core, vip, PURPOSE_LEFTOVER, spacing_ns);
 }
 
 static struct mono next_probe(const struct core *core, uint8_t vip)
 {
-    if (silence_proves_nothing(core, vip))
-        return mono_add(core->linkprobes[vip].sent, SLOW_SPACING_NS);
-    return core->leftovers[vip].next;
+    const struct mono slow = mono_add(core->linkprobes[vip].sent, SLOW_SPACING_NS);
+    return probes_wait_ends(core, vip, PURPOSE_LEFTOVER,
+                            silence_proves_nothing(core, vip) ? slow : core->leftovers[vip].next);
 }
 
 static void probe_if_due(struct core *core, uint8_t vip)
@@ -255,6 +260,8 @@ static void probe_if_due(struct core *core, uint8_t vip)
     const struct leftover *mark = &core->leftovers[vip];
     const uint8_t node = (uint8_t)__builtin_ctzll(mark->nodes);
     const bool follows_rounds = !leftover_has_replied(mark) && dead_nodes(core, mark->nodes) == 0;
+    if (probes_is_pending(core, vip, PURPOSE_LEFTOVER))
+        return;
     if (follows_rounds ? linkprobe_take_turn(core, vip, node)
                        : mono_reached(core->now, next_probe(core, vip)))
         send_probe(core, vip, node);
@@ -300,6 +307,7 @@ static void note_reply(struct core *core, const struct event *event, const struc
         (!members_port_is_closed(member) &&
          mono_elapsed(core->now, member->heard) < core->config.vips[vip].lease_ns);
     const uint64_t least_ns = may_go_soon ? AFTER_REPLY_MIN_NS : SLOW_SPACING_NS;
+    probes_cancel(core, vip, PURPOSE_LEFTOVER);
     mark->misses = 0;
     mark->heard = core->now;
     mark->is_virtual |= event->frame.is_virtual && !may_go_soon;

@@ -7,6 +7,7 @@
 
 #include "base/outbox.h"
 #include "conflicts/linkprobe.h"
+#include "detection/probes.h"
 #include "membership/macs.h"
 #include "membership/members.h"
 
@@ -30,7 +31,13 @@ void presence_test_links(struct core *core, bool probes_neighbours)
         struct action *action = outbox_action(core, ACTION_LINK_TEST);
         action->test.vip = vip;
         action->test.probes_peers = true;
+        probes_await(core, vip, PURPOSE_PRESENCE, PRESENCE_REPLY_NS);
     }
+}
+
+bool presence_is_pending(const struct core *core)
+{
+    return core->probes.pending[PURPOSE_PRESENCE] != 0;
 }
 
 void presence_note_frame(struct core *core, uint8_t node)

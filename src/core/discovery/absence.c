@@ -19,7 +19,6 @@
 /* The keeper reports a neighbour's reply only with the next probe, so a self-test needs two. */
 #define SELF_TEST_PROBES_MIN 2U
 #define SELF_TEST_PROBES_MAX 6U
-#define SELF_TEST_SPACING_NS (500 * NS_PER_MS)
 
 static bool is_missing(const struct discovery *discovery, const struct discovery_peer *peer)
 {
@@ -129,7 +128,7 @@ static bool step_self_test(struct discovery *discovery)
     }
     if (test->probes++ == 0)
         test->since = discovery->now;
-    test->next = mono_add(discovery->now, SELF_TEST_SPACING_NS);
+    test->next = mono_add(discovery->now, PRESENCE_REPLY_NS);
     discovery->actions->event.discovery.tests_links = true;
     discovery->actions->event.discovery.probes_neighbours = true;
     return false;
@@ -138,6 +137,8 @@ static bool step_self_test(struct discovery *discovery)
 void absence_step(struct discovery *discovery)
 {
     note_link_frames(discovery);
+    if (presence_is_pending(discovery->core))
+        return;
     const bool must_test = roster_is_alone(discovery) && has_timeout(discovery);
     if (!must_test || step_self_test(discovery)) {
         discovery->absence.self_test = (struct discovery_self_test){0};
@@ -151,5 +152,5 @@ void absence_step(struct discovery *discovery)
 struct mono absence_deadline(const struct discovery *discovery)
 {
     const struct discovery_self_test *test = &discovery->absence.self_test;
-    return test->probes > 0 ? test->next : MONO_NEVER;
+    return test->probes > 0 && !presence_is_pending(discovery->core) ? test->next : MONO_NEVER;
 }

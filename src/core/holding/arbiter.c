@@ -12,6 +12,7 @@
 
 #include "base/outbox.h"
 #include "base/timing.h"
+#include "detection/probes.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "election/shared_failure.h"
@@ -184,13 +185,18 @@ static void retry_after_fault(struct core *core, uint8_t vip)
     vip_set_state(core, vip, VIP_STANDBY, REASON_RETRY);
 }
 
+static struct mono retry_due(const struct core *core, uint8_t vip)
+{
+    return probes_wait_ends(core, vip, PURPOSE_CLAIM, sole_retry_at(core, vip));
+}
+
 static void run_timers(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     if (arbiter->state == VIP_HOLDING && mono_reached(core->now, arbiter->announce_next))
         vip_announce(core, vip);
     if (arbiter->state == VIP_FAULT && !arbiter->removing && !arbiter->in_kernel &&
-        mono_reached(core->now, sole_retry_at(core, vip)))
+        mono_reached(core->now, retry_due(core, vip)))
         retry_after_fault(core, vip);
     address_timer(core, vip);
 }
@@ -233,6 +239,11 @@ static struct mono earlier_if_pending(const struct core *core, struct mono deadl
     return mono_before(core->now, at) ? mono_min(deadline, at) : deadline;
 }
 
+static struct mono probe_due(const struct core *core, uint8_t vip)
+{
+    return probes_wait_ends(core, vip, PURPOSE_CLAIM, core->arbiters[vip].probe_next);
+}
+
 struct mono arbiter_deadline(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
@@ -268,9 +279,9 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
             /* The timer fires once all queued datagrams have been read. With `now`, each of them
              * would postpone it. */
             deadline = mono_min(deadline, core->judged);
-        } else if (mono_before(core->now, arbiter->probe_next) ||
+        } else if (mono_before(core->now, probe_due(core, vip)) ||
                    mono_before(core->judged, core->now)) { /* read the sockets first */
-            deadline = mono_min(deadline, arbiter->probe_next);
+            deadline = mono_min(deadline, probe_due(core, vip));
         }
         return deadline;
     case VIP_HOLDING:
@@ -282,9 +293,9 @@ struct mono arbiter_deadline(const struct core *core, uint8_t vip)
     case VIP_FAULT:
         if (arbiter->removing)
             return deadline;
-        return mono_min(deadline, arbiter->in_kernel
-                                      ? mono_add(arbiter->requested_at, core->config.interval_ns)
-                                      : sole_retry_at(core, vip));
+        if (arbiter->in_kernel)
+            return mono_min(deadline, mono_add(arbiter->requested_at, core->config.interval_ns));
+        return mono_min(deadline, retry_due(core, vip));
     case VIP_STATE_COUNT:
         break;
     }

@@ -6,6 +6,7 @@
  */
 #include "base/outbox.h"
 #include "base/timing.h"
+#include "detection/probes.h"
 #include "election/election.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
@@ -73,8 +74,7 @@ static bool follows_holder(const struct core *core, uint8_t vip)
 static bool is_unvetted(const struct core *core, uint8_t vip)
 {
     const struct vetting *vetting = &core->conflicts[vip].vetting;
-    return vetting->has_failed ||
-           (mono_before(core->now, vetting->until) && !follows_holder(core, vip));
+    return vetting->has_failed || (vetting->runs && !follows_holder(core, vip));
 }
 
 /* Must the address be probed before it is added? If the VIP was never held, the delay affects no
@@ -113,13 +113,14 @@ static enum probe step_probes(struct core *core, uint8_t vip)
         arbiter->probe_rounds = 0;
         arbiter->probe_next = mono_add(core->now, probe_spacing(core, vip));
     }
-    if (!mono_reached(core->now, arbiter->probe_next))
+    if (!mono_reached(core->now, probes_wait_ends(core, vip, PURPOSE_CLAIM, arbiter->probe_next)))
         return PROBE_RUNS;
     if (arbiter->probe_rounds == PROBE_ROUNDS)
         return is_timer_late(core) ? PROBE_RUNS : PROBE_CLEAN;
     arbiter->probe_rounds++;
     arbiter->probe_next = mono_add(core->now, probe_spacing(core, vip));
     vip_send_request(core, vip, ACTION_PROBE);
+    probes_await(core, vip, PURPOSE_CLAIM, probe_spacing(core, vip));
     return PROBE_RUNS;
 }
 
@@ -137,6 +138,7 @@ void claim_answered(struct core *core, uint8_t vip, uint64_t mac)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
     macs_to_bytes(mac, arbiter->answered_mac);
+    probes_cancel(core, vip, PURPOSE_CLAIM);
     if (arbiter->state == VIP_FAULT && reason_has_mac(arbiter->reason) && must_probe(core, vip))
         postpone_probes(core, vip);
     else
@@ -463,6 +465,7 @@ void claim_begin(struct core *core, uint8_t vip)
     arbiter->probe_next = core->now;
     arbiter->answered = false;
     arbiter->error = 0;
+    probes_cancel(core, vip, PURPOSE_CLAIM);
     candidate_begin(core, vip);
     vip_set_state(core, vip, VIP_CLAIMING, claim_reason(core, vip));
     wait_elect(core, vip);

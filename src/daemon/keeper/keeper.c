@@ -11,6 +11,7 @@
 #include "arp/announce.h"
 #include "arp/link_frames.h"
 #include "arp/listen.h"
+#include "arp/neighbours.h"
 #include "arp/probe.h"
 #include "arp/sibling.h"
 #include "base/vip.h"
@@ -84,6 +85,22 @@ static void run_sweeps(struct keeper *keeper)
         if (sweep_is_ready(&state->probe, now_ns))
             probe_step(keeper, vip);
     }
+}
+
+/* Answers IPC_SYNC once all probes have left. The sockets are read again, because the keeper may
+ * have stalled since it polled them [SPEC R163]. */
+static void sync_if_due(struct keeper *keeper)
+{
+    if (!keeper->must_sync)
+        return;
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        if (keeper->vips[vip].probe.active)
+            return;
+    listen_drain(keeper);
+    neighbours_report_replies(keeper);
+    pinger_drain(keeper);
+    keeper->must_sync = false;
+    engine_link_send(&keeper->engine, &(struct ipc_message){.type = IPC_SYNCED});
 }
 
 static void run_timers(struct keeper *keeper)
@@ -213,8 +230,10 @@ static void run_iteration(struct keeper *keeper)
     listen_read(keeper, &loop);
     pinger_read(keeper, &loop);
     overhear_read(&keeper->overhear, &loop, &keeper->engine);
-    if (!keeper->engine.has_ended)
-        run_sweeps(keeper);
+    if (keeper->engine.has_ended)
+        return;
+    run_sweeps(keeper);
+    sync_if_due(keeper);
 }
 
 /* Sends the engine's last will, but only if all addresses are gone and the engine has certainly

@@ -55,6 +55,7 @@ struct keeper {
     uint8_t self;
     struct lookup lookup;
     struct will will;
+    bool must_sync; /* IPC_SYNC is unanswered */
 
     /* Written by: keeper inputs addresses arp virtual_mac */
     struct vip vips[VIPS_MAX];

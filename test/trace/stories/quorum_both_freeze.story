@@ -22,21 +22,21 @@ at 25s holders
 [10001.214] C vip0 holder - -> A: heartbeat received
 [12071.106] B vip0 standby -> standby (A): the former holder's kernel may have the address
 [12071.241] C vip0 standby -> standby (A): the former holder's kernel may have the address
-[13877.365] B vip0 standby -> claiming (A): the holder stopped responding
-[14902.124] B vip0 claiming -> holding (A): the holder stopped responding
-[14902.124] B vip0 holder A -> B: the holder stopped responding
-[14902.468] C vip0 holder A -> B: the holder stopped responding
+[13881.770] B vip0 standby -> claiming (A): the holder stopped responding
+[14902.786] B vip0 claiming -> holding (A): the holder stopped responding
+[14902.786] B vip0 holder A -> B: the holder stopped responding
+[14902.883] C vip0 holder A -> B: the holder stopped responding
 = vip0: B
 = two holders for 0.000 ms
-= no holder for 2902.124 ms at most
+= no holder for 2902.786 ms at most
 [20000.000] A vip0 holding -> releasing: this node stalled and missed its own deadline
 [20000.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [20000.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
-[20000.606] A vip0 standby -> claiming (B): this node outranks the holder
-[20006.166] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[20006.226] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[20006.503] A vip0 claiming -> holding (B): this node outranks the holder
-[20006.503] A vip0 holder B -> A: the holder handed the VIP over
-[20006.592] C vip0 holder B -> A: the holder handed the VIP over
-[20006.675] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[20000.488] A vip0 standby -> claiming (B): this node outranks the holder
+[20006.338] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[20006.398] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[20006.719] A vip0 claiming -> holding (B): this node outranks the holder
+[20006.719] A vip0 holder B -> A: the holder handed the VIP over
+[20006.809] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[20006.943] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A

@@ -20,10 +20,10 @@ at 16s gap
 [10001.214] C vip0 holder - -> A: heartbeat received
 [12071.106] B vip0 standby -> standby (A): the former holder's kernel may have the address
 [12071.241] C vip0 standby -> standby (A): the former holder's kernel may have the address
-[12175.631] B vip0 standby -> claiming (A): the holder stopped responding
-[12176.134] B vip0 claiming -> holding (A): the holder stopped responding
-[12176.134] B vip0 holder A -> B: the holder stopped responding
-[12176.224] C vip0 holder A -> B: the holder stopped responding
+[12180.070] B vip0 standby -> claiming (A): the holder stopped responding
+[12180.522] B vip0 claiming -> holding (A): the holder stopped responding
+[12180.522] B vip0 holder A -> B: the holder stopped responding
+[12180.612] C vip0 holder A -> B: the holder stopped responding
 [13500.000] A vip0 holding -> releasing: this node stalled and missed its own deadline
 [13500.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [13500.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
@@ -36,4 +36,4 @@ at 16s gap
 [13506.674] C vip0 holder B -> A: the holder handed the VIP over
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 74.877 ms at most
+= no holder for 79.266 ms at most

@@ -12,7 +12,7 @@ vg_units(
   verdict_causes.c view.c
   conflicts/conflict.c conflicts/conflict_freed.c conflicts/conflict_local.c conflicts/verify.c
   conflicts/verify_routed.c
-  detection/reach_contact.c detection/suspicion.c
+  detection/probes.c detection/reach_contact.c detection/suspicion.c
   discovery/join.c
   health/health_holder_only.c health/swarm.c
   holding/address.c holding/arbiter_faults.c holding/arbiter_handover.c holding/claim_backlog.c
@@ -31,7 +31,7 @@ vg_units(
   beat_idle.c core_chaos.c reconfigure_orders.c
   verdict.c
   conflicts/leftover.c conflicts/linkprobe.c conflicts/linkprobe_isolation.c
-  detection/reach.c
+  detection/probes_failover.c detection/reach.c
   discovery/absence.c discovery/discovery_new_address.c
   election/delay.c
   election/dissent.c election/election_service.c election/group.c election/group_drain.c

@@ -34,7 +34,10 @@ enum keeper_link_slot {
     KEEPER_SLOT_SOLE, /* IPC_SOLE or IPC_SOLE_END */
     KEEPER_SLOT_ANNOUNCE,
     KEEPER_SLOT_PROBE,
-    KEEPER_SLOT_VERIFY,
+    KEEPER_SLOT_VERIFY, /* IPC_VERIFY or IPC_PING */
+    KEEPER_SLOT_NEIGHBOURS,
+    KEEPER_SLOT_LINK_PROBE,
+    KEEPER_SLOT_ECHO,
     KEEPER_SLOT_COUNT,
 };
 
@@ -56,6 +59,7 @@ struct keeper_link {
     unsigned
         silent_seconds; /* keeper_link_check_alive() calls since the keeper's last sign of life */
     bool awake;         /* IPC_AWAKE is unsent */
+    bool sync;          /* IPC_SYNC is unsent; it follows the probes */
     bool stopped;       /* IPC_STOPPED is unsent; it goes last */
     uint64_t wills;     /* one bit per node whose last will is unsent */
     uint64_t sequence;
@@ -94,10 +98,13 @@ void keeper_link_set_sole(struct keeper_link *link, uint8_t vip, bool is_sole);
 /* Announces one address of the VIP, or ALL_ADDRESSES. Unsent requests for two different addresses
  * are merged into ALL_ADDRESSES. */
 void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index);
-void keeper_link_probe(struct keeper_link *link, uint8_t vip);
-void keeper_link_verify(struct keeper_link *link, uint8_t vip, uint16_t index);
+/* Sends the request for a probe, which belongs in `slot`. None may be dropped, because the probe
+ * would then count as unanswered [SPEC R163]. */
+void keeper_link_probe(struct keeper_link *link, enum keeper_link_slot slot,
+                       struct ipc_message message);
+void keeper_link_sync(struct keeper_link *link);
 /* Sends a message now, or drops it if the socket is full. For messages that are useless when late,
- * such as link probes. */
+ * such as replies to link probes. */
 void keeper_link_try_send(struct keeper_link *link, const struct ipc_message *message);
 void keeper_link_awake(struct keeper_link *link);
 void keeper_link_stopped(struct keeper_link *link);

@@ -38,8 +38,7 @@ static void send_preserve_order(struct engine *engine, const struct preserve_ord
     connections_link_order(&engine->links.connections, order, vip, engine->now);
 }
 
-static void request_link_frame(struct keeper_link *keeper, uint16_t type,
-                               const struct action *action)
+static struct ipc_message link_message(uint16_t type, const struct action *action)
 {
     struct ipc_message message = {.type = type,
                                   .vip = action->link.vip,
@@ -47,7 +46,14 @@ static void request_link_frame(struct keeper_link *keeper, uint16_t type,
                                   .deadline_ns = action->link.since.ns};
 
     memcpy(message.mac, action->link.mac, sizeof message.mac);
-    keeper_link_try_send(keeper, &message);
+    return message;
+}
+
+static void request_link_reply(struct keeper_link *keeper, const struct action *action)
+{
+    const struct ipc_message reply = link_message(IPC_LINK_REPLY, action);
+
+    keeper_link_try_send(keeper, &reply);
 }
 
 static void request_announcement(struct keeper_link *keeper, const struct action *action)
@@ -70,20 +76,19 @@ static void request_link_test(struct keeper_link *keeper, const struct action *a
     if (action->test.probes_hosts)
         keeper_link_try_send(keeper, &survey);
     if (action->test.probes_peers)
-        keeper_link_try_send(keeper, &echo);
+        keeper_link_probe(keeper, KEEPER_SLOT_ECHO, echo);
 }
 
 static void request_verify(struct engine *engine, const struct action *action)
 {
-    const struct ipc_message ping = {.type = IPC_PING,
-                                     .vip = action->address.vip,
-                                     .address = action->address.index,
-                                     .node = action->address.holder};
+    const uint8_t vip = action->address.vip;
+    struct ipc_message message = {.type = IPC_VERIFY, .vip = vip, .address = action->address.index};
 
-    if (engine->core_config.vips[action->address.vip].routed)
-        keeper_link_try_send(&engine->links.keeper, &ping);
-    else
-        keeper_link_verify(&engine->links.keeper, action->address.vip, action->address.index);
+    if (engine->core_config.vips[vip].routed) {
+        message.type = IPC_PING;
+        message.node = action->address.holder;
+    }
+    keeper_link_probe(&engine->links.keeper, KEEPER_SLOT_VERIFY, message);
 }
 
 /* Passes on all deadlines of a step together, because equal ones need no message. The keeper is
@@ -193,22 +198,27 @@ static void execute_action(struct engine *engine, const struct action *action)
         send_preserve_order(engine, &action->preserve);
         break;
     case ACTION_PROBE:
-        keeper_link_probe(keeper, vip);
+        keeper_link_probe(keeper, KEEPER_SLOT_PROBE,
+                          (struct ipc_message){.type = IPC_PROBE, .vip = vip});
         break;
     case ACTION_PROBE_NEIGHBOURS:
-        request_link_frame(keeper, IPC_PROBE_NEIGHBOURS, action);
+        keeper_link_probe(keeper, KEEPER_SLOT_NEIGHBOURS,
+                          link_message(IPC_PROBE_NEIGHBOURS, action));
         break;
     case ACTION_LINK_PROBE:
-        request_link_frame(keeper, IPC_LINK_PROBE, action);
+        keeper_link_probe(keeper, KEEPER_SLOT_LINK_PROBE, link_message(IPC_LINK_PROBE, action));
         break;
     case ACTION_LINK_REPLY:
-        request_link_frame(keeper, IPC_LINK_REPLY, action);
+        request_link_reply(keeper, action);
         break;
     case ACTION_LINK_TEST:
         request_link_test(keeper, action);
         break;
     case ACTION_VERIFY:
         request_verify(engine, action);
+        break;
+    case ACTION_SYNC:
+        keeper_link_sync(keeper);
         break;
     case ACTION_DEADLINE: /* see send_deadlines() */
         break;
@@ -242,7 +252,7 @@ static bool execute_actions(struct engine *engine)
     for (uint32_t i = 0; i < actions->count; i++) {
         const struct action *action = &actions->items[i];
 
-        if (action->type <= ACTION_VERIFY) {
+        if (action->type <= ACTION_SYNC) {
             execute_action(engine, action);
         } else if (action->type == ACTION_DEADLINE) {
             /* Peers may act on an earlier deadline as soon as they hear of it [SPEC R145]. */
@@ -254,7 +264,7 @@ static bool execute_actions(struct engine *engine)
     if (sent || engine->step.cannot_send) /* if `mute`, the core already knows that sends fail */
         send_deadlines(engine);
     for (uint32_t i = 0; i < actions->count; i++)
-        if (actions->items[i].type > ACTION_VERIFY)
+        if (actions->items[i].type > ACTION_SYNC)
             execute_action(engine, &actions->items[i]);
     return sent;
 }

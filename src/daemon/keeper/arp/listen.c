@@ -33,6 +33,9 @@
 #define READS_MAX      64
 #define FLOOD_PAUSE_NS (5 * NS_PER_MS)
 
+/* More frames than a socket's buffer holds by default. */
+#define DRAIN_READS_MAX 512
+
 /* Minimum interval between reports of one MAC address; see is_limited(). Announcements are at least
  * 50 ms apart, and a holder may have to answer each one with its own [SPEC R78]. */
 #define REPORT_EVERY_NS (30 * NS_PER_MS)
@@ -258,11 +261,12 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
     engine_link_try_send(&keeper->engine, &message);
 }
 
-static void read_frames(struct keeper *keeper, struct interface *interface, unsigned family)
+static void read_frames(struct keeper *keeper, struct interface *interface, unsigned family,
+                        int reads_max)
 {
     uint8_t bytes[256];
 
-    for (int reads = 0; reads < READS_MAX; reads++) {
+    for (int reads = 0; reads < reads_max; reads++) {
         const long length = packet_receive(interface->listen_fds[family], interface->listen_ifindex,
                                            bytes, sizeof(bytes));
         struct frame_binding binding;
@@ -298,7 +302,15 @@ void listen_read(struct keeper *keeper, const struct loop *loop)
     for (unsigned i = 0; i < keeper->interface_count; i++)
         for (unsigned family = 0; family < KEEPER_FAMILIES; family++)
             if (loop_events(loop, keeper->interfaces[i].listen_fds[family]) != 0)
-                read_frames(keeper, &keeper->interfaces[i], family);
+                read_frames(keeper, &keeper->interfaces[i], family, READS_MAX);
+}
+
+void listen_drain(struct keeper *keeper)
+{
+    for (unsigned i = 0; i < keeper->interface_count; i++)
+        for (unsigned family = 0; family < KEEPER_FAMILIES; family++)
+            if (keeper->interfaces[i].listen_fds[family] >= 0)
+                read_frames(keeper, &keeper->interfaces[i], family, DRAIN_READS_MAX);
 }
 
 /* Do heartbeats have a path that avoids the interface? They then do not show that it works. */

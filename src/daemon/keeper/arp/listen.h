@@ -36,5 +36,7 @@ void listen_reconfigure(struct keeper *keeper);
 void listen_watch(const struct keeper *keeper, struct loop *loop);
 /* Reads received frames, and reports to the engine which other hosts use a VIP. */
 void listen_read(struct keeper *keeper, const struct loop *loop);
+/* Does the same for all frames that have arrived, even on a paused socket. */
+void listen_drain(struct keeper *keeper);
 /* Reports changes of the VIPs' interfaces to the engine; see IPC_MAC. */
 void listen_report_macs(struct keeper *keeper);

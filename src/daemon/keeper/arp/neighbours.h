@@ -68,6 +68,8 @@ bool neighbours_exist(struct keeper *keeper, struct interface *interface);
 /* Reports to the engine whether anything was received, and probes some neighbours unless a frame
  * has arrived since `since_ns` [SPEC R75]. */
 void neighbours_probe(struct keeper *keeper, unsigned vip, uint64_t since_ns);
+/* Reports to the engine whether anything was received where those probes are unanswered. */
+void neighbours_report_replies(struct keeper *keeper);
 
 /* Reports to the engine who replied to the last survey, and probes some neighbours and `named`. */
 void neighbours_survey(struct keeper *keeper, unsigned vip, uint32_t named);

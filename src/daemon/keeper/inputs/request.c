@@ -94,6 +94,9 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
     case IPC_SURVEY:
         neighbours_survey(keeper, message->vip, message->neighbour);
         break;
+    case IPC_SYNC:
+        keeper->must_sync = true;
+        break;
     case IPC_SWITCH:
         reconfigure_finish(keeper, message->error);
         break;

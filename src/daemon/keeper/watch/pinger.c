@@ -136,22 +136,34 @@ void pinger_watch(const struct pinger *pinger, struct loop *loop)
         loop_watch_from(loop, pinger->fds[i], pinger->paused_until_ns);
 }
 
+static void read_pings(struct keeper *keeper, unsigned family)
+{
+    uint8_t bytes[128]; /* fits the longest IPv4 header plus PING_BYTES */
+    struct ping ping;
+
+    for (int reads = 0; reads < READS_MAX; reads++) {
+        const ssize_t length = recv(keeper->pinger.fds[family], bytes, sizeof(bytes), 0);
+
+        if (length < 0)
+            return;
+        if (ping_parse(bytes, (size_t)length, KEEPER_FAMILY(family), &ping))
+            handle_ping(keeper, &ping, KEEPER_FAMILY(family));
+    }
+}
+
 void pinger_read(struct keeper *keeper, const struct loop *loop)
 {
     for (unsigned i = 0; keeper->pinger.is_open && i < KEEPER_FAMILIES; i++) {
-        uint8_t bytes[128]; /* fits the longest IPv4 header plus PING_BYTES */
-        struct ping ping;
-
         if (loop_events(loop, keeper->pinger.fds[i]) == 0)
             continue;
-        for (int reads = 0; reads < READS_MAX; reads++) {
-            const ssize_t length = recv(keeper->pinger.fds[i], bytes, sizeof(bytes), 0);
-
-            if (length < 0)
-                break;
-            if (ping_parse(bytes, (size_t)length, KEEPER_FAMILY(i), &ping))
-                handle_ping(keeper, &ping, KEEPER_FAMILY(i));
-        }
+        read_pings(keeper, i);
         keeper->pinger.paused_until_ns = clock_now_ns() + FLOOD_PAUSE_NS;
     }
+}
+
+void pinger_drain(struct keeper *keeper)
+{
+    for (unsigned i = 0; keeper->pinger.is_open && i < KEEPER_FAMILIES; i++)
+        if (keeper->pinger.fds[i] >= 0)
+            read_pings(keeper, i);
 }

@@ -25,3 +25,5 @@ void pinger_send(struct keeper *keeper, const struct ipc_message *request);
 
 void pinger_watch(const struct pinger *pinger, struct loop *loop);
 void pinger_read(struct keeper *keeper, const struct loop *loop);
+/* Reads a batch from each socket, even during a pause. */
+void pinger_drain(struct keeper *keeper);

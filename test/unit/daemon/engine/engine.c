@@ -168,6 +168,8 @@ static bool keep_until(struct run *run, unsigned type, int patience_ms)
         if (message.type == IPC_ADD || message.type == IPC_REMOVE) {
             answer.type = message.type == IPC_ADD ? IPC_ADDED : IPC_REMOVED;
             assert_int_equal(ipc_send(run->keeper, &answer), 0);
+        } else if (message.type == IPC_SYNC) {
+            assert_int_equal(ipc_send(run->keeper, &(struct ipc_message){.type = IPC_SYNCED}), 0);
         }
         if (message.type == type) {
             return true;

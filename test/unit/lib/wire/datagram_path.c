@@ -76,6 +76,8 @@ static void obey(struct bus *bus, uint8_t node, const struct action *action)
         bus->nodes[node].has_address = false;
         event.address.change = ADDRESS_REMOVED;
         step(bus, node, event);
+    } else if (action->type == ACTION_SYNC) {
+        step(bus, node, (struct event){.type = EVENT_SYNCED});
     } else if (action->type == ACTION_DUPLICATE) {
         bus->nodes[node].cloned = true;
         bus->nodes[node].has_address = false;

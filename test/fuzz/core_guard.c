@@ -29,7 +29,7 @@ void core_guard_config(uint8_t nodes, uint8_t vips, struct core_config *ret)
             .lease_ns = 400 * NS_PER_MS,
             .announce_refresh_ns = 60 * NS_PER_S,
             .keep_connections_ns = vip % 2U == 0 ? 5 * NS_PER_S : 0,
-            .preserve_only_on_drain = vip % 4U == 2,
+            .keep_connections_unset = vip % 4U == 2,
             .tickle = vip % 4U < 2,
             .priority = 100,
             .candidates = nodes == NODES_MAX ? UINT64_MAX : (UINT64_C(1) << nodes) - 1,
@@ -155,7 +155,7 @@ static void check_keep(const struct core_guard *guard, const struct preserve_ord
     MUST(order->holds || order->others == 0);
     MUST(order->serves || !order->adopts);
     MUST(!order->serves || !order->relays);
-    MUST(!config->preserve_only_on_drain || !order->serves || !(order->adopts || order->is_last));
+    MUST(!config->keep_connections_unset || !order->serves || !(order->adopts || order->is_last));
     MUST(config->tickle || order->standby == NODE_NONE);
     MUST(!order->serves || config->keep_connections_ns != 0);
     MUST(mono_elapsed(order->until, event->now) <= config->keep_connections_ns);

@@ -18,7 +18,7 @@ void swarm_drain_vip(struct swarm *swarm, uint8_t node, uint8_t vip)
 static uint64_t promised_ns(const struct swarm *swarm, uint8_t holder, uint8_t vip)
 {
     const struct core_vip *config = cluster_vip_config(swarm->cluster, holder, vip);
-    return config->preserve_only_on_drain ? 0 : config->keep_connections_ns / 50 * 49;
+    return config->keep_connections_unset ? 0 : config->keep_connections_ns / 50 * 49;
 }
 
 /* Connects to each of the holder's VIPs that another node could take, and returns them. */

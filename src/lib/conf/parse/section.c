@@ -68,7 +68,7 @@ static int begin_vip(struct conf_target *target, const struct conf_place *place,
     vip->fail_open = conf->fail_open;
     vip->lease_ns = 4 * conf->interval_ns;
     vip->keep_connections_ns = conf_keyword(CONF_SECTION_VIP, "keep_connections")->range.max;
-    vip->preserve_only_on_drain = true;
+    vip->keep_connections_unset = true;
     for (int i = 0; i < conf->node_count; i++)
         if (!conf->nodes[i].witness)
             vip->candidates |= UINT64_C(1) << i;

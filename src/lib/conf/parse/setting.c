@@ -375,7 +375,7 @@ static int parse_kernel_lease(struct conf_input *in)
 static int parse_keep_connections(struct conf_input *in)
 {
     struct conf_vip *vip = in->record;
-    vip->preserve_only_on_drain = false;
+    vip->keep_connections_unset = false;
     return parse_duration(in);
 }
 

@@ -282,7 +282,7 @@ static int check_connections(struct conf_draft *draft, int index)
         place_of(draft, line, "keep_connections", "VIPGOSSIP_KEEP_CONNECTIONS");
     if (vip->mode != CONF_QUORUM || vip->allow_two_servers)
         return 0;
-    if (!vip->preserve_only_on_drain && vip->keep_connections_ns != 0)
+    if (!vip->keep_connections_unset && vip->keep_connections_ns != 0)
         return conf_fail(
             &place,
             "the former holder of \"%s\" would keep serving its connections alongside the new "
@@ -291,7 +291,7 @@ static int check_connections(struct conf_draft *draft, int index)
             conf_vip_section_name(&draft->conf, vip),
             draft->file != NULL ? "" : " (in a configuration file)");
     vip->keep_connections_ns = 0;
-    vip->preserve_only_on_drain = false;
+    vip->keep_connections_unset = false;
     return 0;
 }
 

@@ -102,7 +102,7 @@ static void test_without_keep_connections_a_host_need_not_keep_them(void **state
 {
     struct patient *patient = *state;
 
-    patient->doctor.conf.vips[0].preserve_only_on_drain = true;
+    patient->doctor.conf.vips[0].keep_connections_unset = true;
     patient->doctor.preserve_rules_error = EPERM;
     lay(patient, "/proc/self/status", "CapEff:\t000001ffffffffff\n");
     lay(patient, "/proc/net/ip_vs", "IP\nProt\n  ->\nTCP  0A000064:0050 rr \n");

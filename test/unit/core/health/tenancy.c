@@ -184,7 +184,7 @@ static void keep_and_fail_closed(void *arg, uint8_t self, struct core_config *co
 {
     configure(arg, self, config);
     config->vips[0].keep_connections_ns = 600 * NS_PER_S;
-    config->vips[0].preserve_only_on_drain = false;
+    config->vips[0].keep_connections_unset = false;
     config->vips[0].fail_open = FAIL_OPEN_NO;
 }
 

@@ -8,7 +8,7 @@
 static struct core *default_holder(bool tickle)
 {
     struct core_config config = keeping(KEEP_NS, tickle);
-    config.vips[0].preserve_only_on_drain = true;
+    config.vips[0].keep_connections_unset = true;
     return holder_with(config);
 }
 
@@ -76,7 +76,7 @@ static void test_a_reload_that_removes_the_setting_ends_the_serving(void **unuse
     (void)unused;
     struct core *core = after_move(holder());
     struct core_config config = core->config;
-    config.vips[0].preserve_only_on_drain = true;
+    config.vips[0].keep_connections_unset = true;
     core_reconfigure(core, &config, &(struct core_reload){0});
     tick(core, 0);
     assert_serving_ended(core, REASON_PRESERVED_EXPIRED);

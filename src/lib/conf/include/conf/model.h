@@ -152,7 +152,7 @@ struct conf_vip {
     bool has_kernel_lease;   /* set explicitly, so a sole holder does not extend the lifetime */
     uint64_t announce_refresh_ns;
     uint64_t keep_connections_ns; /* how long a former holder serves after a switchover */
-    bool preserve_only_on_drain;  /* keep_connections is not set; a drain gives the duration */
+    bool keep_connections_unset;  /* that time is only for peers and stopping containers */
     bool allow_two_servers;       /* permits keep_connections in mode quorum */
     bool tickle;                  /* after a failover, reset the old holder's connections */
     bool source;                  /* the VIP may be the source address of outgoing traffic */

@@ -43,7 +43,7 @@ static void test_every_key_left_out_has_its_default(void **state)
     assert_int_equal(vip->kernel_lease_s, 2);
     assert_int_equal(vip->announce_refresh_ns, 60000000000);
     assert_int_equal(vip->keep_connections_ns, 86400000000000);
-    assert_true(vip->preserve_only_on_drain);
+    assert_true(vip->keep_connections_unset);
     assert_false(vip->allow_two_servers);
     assert_false(vip->tickle);
     assert_int_equal(vip->candidates, 3);
@@ -97,7 +97,7 @@ static void test_every_key_is_read(void **state)
     assert_int_equal(vip->kernel_lease_s, 60);
     assert_int_equal(vip->announce_refresh_ns, 90000000000);
     assert_int_equal(vip->keep_connections_ns, 3600000000000);
-    assert_false(vip->preserve_only_on_drain);
+    assert_false(vip->keep_connections_unset);
     assert_true(vip->allow_two_servers);
     assert_true(vip->tickle);
     assert_int_equal(vip->candidates, 3);

@@ -282,17 +282,12 @@ def test_drain_moves_the_vip_and_undrain_brings_it_back(fleet):
 
 
 @once
-def test_drain_keeps_a_connection_for_its_wait_without_keep_connections(fleet):
+def test_drain_waits_for_a_kept_connection_and_reports_it(fleet):
     top = fleet.preferred()
-    plain = fleet.vary(vipgossip_vips=[{"name": "web", "address": ansible.VIP}],
-                       vipgossip_drain_wait="3s")
-    good(fleet.play("deploy", inventory=plain))
-    fleet.settle()
     with connection(fleet):
-        result = good(fleet.play("drain", "--limit", top, inventory=plain))
+        result = good(fleet.play("drain", "--limit", top, "-e", "vipgossip_drain_wait=3s"))
     assert "connections still open on this node: 1" in result.text
     good(fleet.play("undrain", "--limit", top))
-    good(fleet.play("deploy"))
     fleet.settle()
 
 

@@ -131,8 +131,7 @@ vipgossip_serve_listen: 127.0.0.1:9712
 # ------------------------------------------------------------------------------------- the change
 # Seconds to wait for a node to hear its peers again, and for its VIPs to move.
 vipgossip_wait: 60
-# How long drain.yml waits for the node's remaining connections; 0s does not wait. They are kept for
-# that long, but at least 30 s, unless their VIP has keep_connections.
+# How long drain.yml waits for the connections of VIPs with keep_connections; 0s does not wait.
 vipgossip_drain_wait: 5m
 # Continue even if no other node can take a VIP, allow draining several nodes at once, and let
 # from-keepalived.yml drop notify scripts.

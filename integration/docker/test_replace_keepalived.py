@@ -238,6 +238,9 @@ class Site:
             self.wait_served(standby)
 
         assert self.outage("the failover", cut) <= FAILOVER_SECONDS
+        # A dead container's namespace lives on while it has sockets, and keeps its address.
+        for link in holder.host.ns.json("link", "show", "master", "docker0"):
+            holder.host.ns.run("ip", "link", "delete", link["ifname"], check=False)
         holder.host.ns.ip(f"address flush to {VIP}", "link set eth0 up")
         holder.boot()
 

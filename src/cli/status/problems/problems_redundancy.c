@@ -176,6 +176,20 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
         remedy_shortage(view, vip, otherwise.text);
 }
 
+/* Returns true if this node follows a container that it lacks, and cannot tell yet whether that
+ * leaves a VIP without a standby. An operator who waits for OK would reboot the next node. */
+static bool awaits_verdict(const struct snapshot *facts)
+{
+    EACH_CHECK (check, facts) {
+        if (!check->role || !snapshot_equals(check->kind, "container") || check->ok == TRUTH_YES)
+            continue;
+        EACH_VIP (vip, facts)
+            if (problems_has_cause(vip, "starting") && problems_check_applies(facts, check, vip))
+                return true;
+    }
+    return false;
+}
+
 static void find_missing_in_swarm(const struct view *view)
 {
     struct snapshot_list names = {.is_known = true};
@@ -311,6 +325,11 @@ void problems_find_redundancy(const struct view *view)
         report_too_few(view, live);
     else if (!has_other_problem)
         problems_each_vip(view, judge_standby);
+    if (view->problems->status == STATUS_OK && awaits_verdict(facts)) {
+        problems_add(view, WARNING("node_starting"),
+                     "node %s has just come up, and has no healthy container yet", view->self);
+        problems_remedy(view, "wait a few seconds");
+    }
 }
 
 enum status problems_status_of_waiting(const struct view *view)

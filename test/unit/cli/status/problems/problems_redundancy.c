@@ -16,7 +16,9 @@
     "{'node':'a','open':true,'interval_ms':200,'min_nodes':2," top "'vips':[{'name':'v'," \
     "'holder':'a','holders':['a'],'tier':0" vip "}],'nodes':[" SELF_NODE nodes "]}"
 
-#define NO_ROLE ",'verdict':'unprotected','verdict_cause':'no_role'"
+#define NO_ROLE     ",'verdict':'unprotected','verdict_cause':'no_role'"
+#define STARTING    ",'verdict':'unknown','verdict_cause':'starting'"
+#define FOLLOWS(ok) "'checks':[{'name':'c','kind':'container','role':true,'ok':" ok "}],"
 
 static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
 {
@@ -35,6 +37,8 @@ static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
         {OPEN_WITH("'uptime_ms':99999,", "", ",{'name':'b','state':'left','last_heard_ms':10000}"),
          STATUS_WARNING, "too_few_nodes"},
         {OPEN_WITH("", ",'no_standby_ms':10000", "," ALIVE), STATUS_WARNING, "no_standby"},
+        {OPEN_WITH(FOLLOWS("null"), STARTING, "," ALIVE), STATUS_WARNING, "node_starting"},
+        {OPEN_WITH(FOLLOWS("true"), STARTING, "," ALIVE), STATUS_OK, NULL},
         {OPEN_WITH("", NO_ROLE, "," ALIVE), STATUS_WARNING, "no_standby"},
         {OPEN_WITH("", NO_ROLE ",'verdict_intended':true", "," ALIVE), STATUS_OK, NULL},
         {OPEN_WITH("'swarm_missing':[{'name':'c','since_ms':9999}],", "", "," ALIVE), STATUS_OK,

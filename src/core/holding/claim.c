@@ -28,6 +28,9 @@
 /* The probe spacing after a foreign host has released the address, when clients are waiting. */
 #define PROBE_QUICKLY_NS (10 * NS_PER_MS)
 
+/* The longest pause while that host still replies. */
+#define PROBE_PAUSE_MAX_NS (500 * NS_PER_MS)
+
 static void request_add(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -94,6 +97,16 @@ static uint64_t probe_spacing(const struct core *core, uint8_t vip)
                                                                   : PROBE_SPACING_NS;
 }
 
+/* Returns the pause after a reply from a host that is about to remove the address. keepalived does
+ * that at once, so the first four probes follow closely. The pauses then grow fast, because a
+ * switch may shut a port that sends too many ARP packets [SPEC R66, R162]. */
+static uint64_t pause_after_reply_ns(const struct core *core, uint8_t vip)
+{
+    const uint64_t spacing_ns = probe_spacing(core, vip);
+    const struct mono second = mono_add(core->arbiters[vip].waits_since, spacing_ns);
+    return span_max(spacing_ns, span_min(2 * mono_elapsed(core->now, second), PROBE_PAUSE_MAX_NS));
+}
+
 /* Has the timer expired without firing yet? It fires once the sockets are drained. Until then, a
  * queued datagram may still reveal a holder [SPEC R31]. */
 static bool is_timer_late(const struct core *core)
@@ -111,7 +124,7 @@ static enum probe step_probes(struct core *core, uint8_t vip)
     if (arbiter->answered) { /* the foreign host still has the address: start over */
         arbiter->answered = false;
         arbiter->probe_rounds = 0;
-        arbiter->probe_next = mono_add(core->now, probe_spacing(core, vip));
+        arbiter->probe_next = mono_add(core->now, pause_after_reply_ns(core, vip));
     }
     if (!mono_reached(core->now, probes_wait_ends(core, vip, PURPOSE_CLAIM, arbiter->probe_next)))
         return PROBE_RUNS;

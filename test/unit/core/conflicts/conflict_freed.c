@@ -83,20 +83,51 @@ static void test_the_fault_stops_blaming_unheard_peers_when_one_is_heard(void **
     free(core);
 }
 
-/* The goodbye comes before the addresses are removed. */
-static void test_it_waits_until_the_address_is_really_gone(void **unused)
+struct slow_removal {
+    unsigned probes;
+    uint64_t outage_ns;
+};
+
+/* The host replies to each probe until `removal_ns` after its release. It repeats the release with
+ * each reply if `repeats`. */
+static struct slow_removal remove_slowly(uint64_t removal_ns, bool repeats)
+{
+    struct core *core = refrain();
+    const struct mono removed = mono_add(core->now, removal_ns);
+    struct slow_removal ret = {0};
+    step(core, 0, freed);
+    while (!core->arbiters[0].adding) {
+        assert_true(mono_elapsed(core->now, removed) < NS_PER_S);
+        tick(core, mono_elapsed(core_deadline(core), core->now));
+        ret.probes += count(ACTION_PROBE);
+        if (count(ACTION_PROBE) > 0 && mono_before(core->now, removed)) {
+            step(core, 0, repeats ? freed : frame);
+            step(core, 0, frame);
+            assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
+        }
+    }
+    assert_true(mono_reached(core->now, removed));
+    ret.outage_ns = mono_elapsed(core->now, removed);
+    free(core);
+    return ret;
+}
+
+static void test_a_prompt_removal_after_the_release_is_followed_at_once(void **unused)
 {
     (void)unused;
-    struct core *core = refrain();
-    step(core, 0, freed);
-    for (unsigned i = 0; i < 20; i++) {
-        run(core, 10 * NS_PER_MS);
-        step(core, 0, frame);
-        assert_false(core->arbiters[0].adding);
-        assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
+    for (uint64_t ms = 0; ms < 20; ms++) {
+        assert_in_range(remove_slowly(ms * NS_PER_MS, false).outage_ns, 0, 41 * NS_PER_MS);
     }
-    assert_true(claim_ns(core) <= 50 * NS_PER_MS);
-    free(core);
+}
+
+static void test_a_slow_removal_after_the_release_draws_few_probes(void **unused)
+{
+    (void)unused;
+    for (uint64_t ms = 20; ms < 780; ms += 10) {
+        const struct slow_removal removal = remove_slowly(ms * NS_PER_MS, ms % 20 == 0);
+        assert_in_range(removal.probes, 3, 9);
+        assert_in_range(removal.outage_ns, 0, (span_min(2 * ms, 500) + 31) * NS_PER_MS);
+    }
 }
 
 /* Faster probes would exceed a switch's limit on ARP packets. */
@@ -196,7 +227,8 @@ int main(void)
         cmocka_unit_test(test_without_a_goodbye_it_asks_every_second),
         cmocka_unit_test(test_frames_of_a_known_holder_prolong_no_fault),
         cmocka_unit_test(test_the_fault_stops_blaming_unheard_peers_when_one_is_heard),
-        cmocka_unit_test(test_it_waits_until_the_address_is_really_gone),
+        cmocka_unit_test(test_a_prompt_removal_after_the_release_is_followed_at_once),
+        cmocka_unit_test(test_a_slow_removal_after_the_release_draws_few_probes),
         cmocka_unit_test(test_replies_do_not_hurry_the_probes_of_a_node_that_has_heard_no_peer),
         cmocka_unit_test(test_a_host_that_stays_is_left_alone),
         cmocka_unit_test(test_a_holder_does_not_care),

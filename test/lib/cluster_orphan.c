@@ -57,7 +57,11 @@ static uint64_t lifetime_ns(const struct cluster *cluster, uint8_t node)
 
 static void begin(struct cluster *cluster, uint8_t node)
 {
-    uint64_t until_ns = cluster_local(cluster, node) + lifetime_ns(cluster, node);
+    /* The lifetimes have been running out since the keeper stalled. */
+    const uint64_t silent_ns = cluster->now_ns - cluster->hosts[node].silent_since_ns;
+    const uint64_t whole_ns = lifetime_ns(cluster, node);
+    const uint64_t left_ns = whole_ns > silent_ns ? whole_ns - silent_ns : 0;
+    uint64_t until_ns = cluster_local(cluster, node) + left_ns;
     cluster->hosts[node].orphaned = true;
     look_again(cluster, node, cluster_global(cluster, node, until_ns), 0);
     cluster_deliver(cluster, node, (struct event){.type = EVENT_STOP}, NULL);

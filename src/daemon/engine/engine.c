@@ -266,6 +266,8 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
             parent_link_open(&engine->links.parent, &engine->loop, descriptors->parent, &parent);
     if (error == 0)
         error = control_open(&engine->links.control, &engine->loop, descriptors->control, &control);
+    if (error == 0)
+        error = orphan_open(engine, descriptors->expiry);
     if (error != 0)
         return error;
     return clock_timer_open(&engine->timer, &engine->loop, driver_on_timer, engine);
@@ -409,6 +411,7 @@ static void close_all(struct engine *engine)
     uv_close((uv_handle_t *)&engine->prepare, NULL);
     uv_close((uv_handle_t *)&engine->bind, NULL);
     clock_timer_close(&engine->timer);
+    orphan_close(engine);
     channel_close(&engine->links.keeper.channel);
     webhook_link_close(engine);
     checker_link_close(&engine->links.checker);

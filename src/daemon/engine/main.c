@@ -75,6 +75,7 @@ int main(void)
                                              -1,
                                              -1,
                                              -1,
+                                             -1,
                                              -1};
 
     log_open("vipgossip-engine", LOG_LEVEL_INFO);
@@ -98,6 +99,7 @@ int main(void)
         descriptors.own_alive = IPC_FD_OWN_ALIVE;
         descriptors.webhook = IPC_FD_WEBHOOK;
         descriptors.checker_alive = IPC_FD_CHECKER_ALIVE;
+        descriptors.expiry = IPC_FD_EXPIRY;
     }
     const int exit_code = engine_run(setup, &descriptors);
     free(setup);

@@ -72,6 +72,15 @@ static bool has_vip(const struct keeper *keeper)
     return false;
 }
 
+static void publish_expiry(struct keeper *keeper, uint64_t now_ns)
+{
+    uint64_t first_ns = CLOCK_NEVER_NS;
+
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        first_ns = span_min(first_ns, vip_expiry_ns(&keeper->vips[vip], now_ns));
+    engine_link_set_expiry(&keeper->engine, first_ns);
+}
+
 static void run_sweeps(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
@@ -188,6 +197,7 @@ static void run_iteration(struct keeper *keeper)
     parent_link_report(keeper);
     stay_resident(keeper);
     watch_all(keeper, &loop);
+    publish_expiry(keeper, loop.now_ns);
     const int error = loop_wait_exactly(&loop, &keeper->waiter);
     if (error < 0) {
         if (error != -EINTR) {

@@ -190,6 +190,7 @@ static int run(struct keeper *keeper, const struct keeper_setup *from)
     keeper->engine.fd = from->engine_fd;
     keeper->services.checker_fd = from->checker_fd;
     keeper->deadline.fd = from->due_fd;
+    keeper->engine.expiry_fd = from->expiry_fd;
     keeper->engine.alive_fd = from->alive_fd;
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++)
         assign_interface(keeper, vip, setup->interfaces[vip]);

@@ -89,11 +89,12 @@ static int start_keeper(struct parent *parent)
                                  .engine_fd = parent->channels[CHANNEL_ENGINE_KEEPER][1],
                                  .checker_fd = parent->channels[CHANNEL_KEEPER_CHECKER][0],
                                  .due_fd = parent->due_fd,
+                                 .expiry_fd = parent->expiry_fd,
                                  .alive_fd = child->alive_fd,
                                  .may_kill = parent->user.change};
     /* The keeper holds the control socket open, so that no other daemon can start while it runs. */
     const struct child_fds inherited = {
-        {setup.engine_fd, setup.checker_fd, setup.due_fd, parent->control_fd}, 4};
+        {setup.engine_fd, setup.checker_fd, setup.due_fd, setup.expiry_fd, parent->control_fd}, 5};
     const int result = fork_named(parent, child, &inherited);
 
     if (result == 0) {
@@ -180,6 +181,7 @@ static _Noreturn void exec_engine(struct parent *parent, const char *path)
         AT(IPC_FD_OWN_ALIVE) = child->alive_fd,
         AT(IPC_FD_WEBHOOK) = parent->channels[CHANNEL_ENGINE_WEBHOOK][0],
         AT(IPC_FD_CHECKER_ALIVE) = parent->children[CHILD_CHECKER].alive_fd,
+        AT(IPC_FD_EXPIRY) = parent->expiry_fd,
     };
     const size_t count = waits ? IPC_FD_EVENTS - LAUNCH_FD_FIRST : ARRAY_SIZE(fds);
 
@@ -344,6 +346,7 @@ static void close_fixed_ends(struct parent *parent)
     close_fd(&parent->channels[CHANNEL_ENGINE_CONNS][1]);
     close_fd(&parent->channels[CHANNEL_CHECKER_CONNS][1]);
     close_fd(&parent->due_fd);
+    close_fd(&parent->expiry_fd);
 }
 
 static int set_priority(pid_t pid, int priority)

@@ -116,6 +116,7 @@ struct parent {
     int signal_fd;
     int control_fd;
     int due_fd;           /* see IPC_FD_DEADLINE */
+    int expiry_fd;        /* see IPC_FD_EXPIRY */
     int state_directory;  /* a descriptor, or -errno */
     int checker_file;     /* the checker's executable, opened at startup, or -errno */
     int webhook_program;  /* the webhook process's executable, likewise */

@@ -158,7 +158,10 @@ static int open_descriptors(struct parent *parent)
         return -errno;
     parent->signal_fd = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
     parent->due_fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
-    return parent->signal_fd < 0 || parent->due_fd < 0 ? -errno : children_init(parent);
+    parent->expiry_fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
+    if (parent->signal_fd < 0 || parent->due_fd < 0 || parent->expiry_fd < 0)
+        return -errno;
+    return children_init(parent);
 }
 
 /* The socket is also the lock that keeps a second daemon out. Returns 0 or -1. */

@@ -56,6 +56,8 @@ struct inputs {
     bool orphaned;             /* the keeper is lost; see orphan.c */
     bool orphan_never_expires; /* an address will never expire */
     struct mono orphan_until;  /* when orphan_step() is due, or MONO_NEVER */
+    int expiry_fd;             /* IPC_FD_EXPIRY, or -1 */
+    uv_poll_t expiry;
 };
 
 /* --- driver.c --- */
@@ -111,6 +113,9 @@ void cloud_hook_on_result(void *arg, const struct ipc_hook_result *result);
 /* Starts the shutdown after the keeper is lost. The node keeps reporting itself as the holder until
  * the kernel has removed its addresses [SPEC R46]. Must not be called from within step_feed(). */
 void orphan_begin(struct engine *engine);
+/* Starts watching IPC_FD_EXPIRY, unless `fd` is -1. Returns 0 or -errno. */
+int orphan_open(struct engine *engine, int fd);
+void orphan_close(struct engine *engine);
 /* Checks that the keeper is alive. Call every second. */
 void orphan_watch(struct engine *engine);
 void orphan_step(struct engine *engine, struct mono now);

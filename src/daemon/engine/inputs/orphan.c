@@ -15,6 +15,7 @@
 #include "state.h"
 
 #include <errno.h>
+#include <unistd.h>
 
 #include "common/sole.h"
 #include "conf/pause.h"
@@ -56,6 +57,62 @@ static unsigned count_in_kernel(const struct engine *engine, bool is_extended)
     return count;
 }
 
+/* Returns the lifetime of the VIP's addresses on this host, or UINT32_MAX if none can expire. */
+static uint32_t lifetime_s(const struct engine *engine, uint8_t vip)
+{
+    const struct conf_vip *section = &engine->conf.vips[vip];
+
+    if (section->kernel_lease_s == 0 || !may_be_in_kernel(engine, vip))
+        return UINT32_MAX;
+    if (core_view_presence(engine->core, vip).lingers && !section->has_kernel_lease)
+        return (uint32_t)span_max(section->kernel_lease_s, SOLE_S);
+    return section->kernel_lease_s;
+}
+
+/* A stalled keeper cannot report that the kernel removes its addresses, so this does. The VIPs with
+ * the shortest lifetime go first. The keeper may still resume, and confirm the removal. */
+static void on_expiry(uv_poll_t *poll, int status, int events)
+{
+    struct engine *engine = poll->data;
+    uint32_t shortest_s = UINT32_MAX - 1;
+    uint64_t expirations;
+
+    (void)status;
+    (void)events;
+    if (read(engine->inputs.expiry_fd, &expirations, sizeof expirations) < 0 || !engine->running ||
+        engine->inputs.orphaned)
+        return;
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++)
+        shortest_s = (uint32_t)span_min(shortest_s, lifetime_s(engine, vip));
+    for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
+        struct event lost = {.type = EVENT_ADDRESS,
+                             .address = {.vip = vip, .change = ADDRESS_LOST_DEADLINE}};
+
+        if (lifetime_s(engine, vip) == shortest_s) {
+            log_warning("vip %s: the keeper has not renewed the addresses within kernel_lease",
+                        engine->conf.vips[vip].name);
+            step_feed(engine, &lost);
+        }
+    }
+}
+
+int orphan_open(struct engine *engine, int fd)
+{
+    engine->inputs.expiry_fd = fd;
+    if (fd < 0)
+        return 0;
+    const int error = uv_poll_init(&engine->loop, &engine->inputs.expiry, fd);
+
+    engine->inputs.expiry.data = engine;
+    return error != 0 ? error : uv_poll_start(&engine->inputs.expiry, UV_READABLE, on_expiry);
+}
+
+void orphan_close(struct engine *engine)
+{
+    if (engine->inputs.expiry_fd >= 0)
+        uv_close((uv_handle_t *)&engine->inputs.expiry, NULL);
+}
+
 void orphan_watch(struct engine *engine)
 {
     const unsigned pause_s = conf_pause_tolerance_s(&engine->conf);
@@ -86,20 +143,27 @@ static void cancel_preserving(struct engine *engine)
 }
 
 /* Returns the address lifetime to wait for. A default that was extended for pauses does not delay
- * the failover if it serves nobody: a stalled keeper's addresses have used it up already, and a
- * virtual MAC address disappears with the keeper. */
-static uint64_t awaited_lifetime_ns(const struct engine *engine, const struct conf_vip *vip)
+ * the failover if it serves nobody: a virtual MAC address disappears with the keeper. */
+static uint64_t awaited_lifetime_ns(const struct conf_vip *vip)
 {
-    if (!vip->has_kernel_lease && (engine->links.keeper.is_stalled || vip->has_mac))
+    if (!vip->has_kernel_lease && vip->has_mac)
         return CONF_KERNEL_LEASE_USUAL_S * NS_PER_S;
     return vip->kernel_lease_s * NS_PER_S;
+}
+
+/* Returns a time since which the keeper has renewed nothing. A stall is noticed only after as many
+ * seconds without a sign of life as keeper_link_check_alive() has counted, less one. */
+static struct mono unrenewed_since(const struct keeper_link *keeper)
+{
+    return mono_sub(clock_now(), keeper->is_stalled ? (keeper->silent_seconds - 1) * NS_PER_S : 0);
 }
 
 void orphan_begin(struct engine *engine)
 {
     const char *why = engine->links.keeper.is_stalled ? "has stalled" : "has exited";
     struct event stop = {.type = EVENT_STOP};
-    uint64_t lease_ns = 0;
+    const struct mono since = unrenewed_since(&engine->links.keeper);
+    struct mono until = clock_now();
 
     engine->inputs.orphaned = true;
     if (!engine->running) {
@@ -108,16 +172,19 @@ void orphan_begin(struct engine *engine)
         return;
     }
     for (uint8_t vip = 0; vip < engine->conf.vip_count; vip++) {
-        uint64_t ns = awaited_lifetime_ns(engine, &engine->conf.vips[vip]);
+        uint64_t ns = awaited_lifetime_ns(&engine->conf.vips[vip]);
 
         if (may_be_in_kernel(engine, vip)) {
             uint64_t gone_ns = ns + KERNEL_LATE_NS + (ns > SHORT_LIFETIME_NS ? ns / 8 : 0);
 
-            lease_ns = span_max(gone_ns, lease_ns);
+            until = mono_max(until, mono_add(since, gone_ns));
+            /* A keeper that resumes may add or keep the addresses until their deadline. */
+            if (engine->links.keeper.is_stalled)
+                until = mono_max(until, (struct mono){engine->links.keeper.due.until_ns[vip]});
             engine->inputs.orphan_never_expires = engine->inputs.orphan_never_expires || ns == 0;
         }
     }
-    engine->inputs.orphan_until = mono_add(clock_now(), lease_ns);
+    engine->inputs.orphan_until = until;
     log_error("the keeper %s, so addresses cannot be removed: this node keeps its VIPs until the "
               "kernel expires them (kernel_lease), then exits",
               why);

@@ -216,6 +216,18 @@ uint64_t vip_next_ns(const struct vip *vip, uint64_t now_ns)
     return renew < end ? renew : end;
 }
 
+/* The kernel may round an address's lifetime down, and the keeper may wake late, by this much. */
+#define EXPIRY_SLACK_NS (50 * NS_PER_MS)
+
+uint64_t vip_expiry_ns(const struct vip *vip, uint64_t now_ns)
+{
+    if (vip->phase != VIP_HELD || vip->lifetime_ns == 0)
+        return CLOCK_NEVER_NS;
+    /* A lifetime that follows the lease may run out while the keeper runs, and reports that. */
+    return span_max(vip->renewed_ns + vip->lifetime_ns - EXPIRY_SLACK_NS,
+                    vip_next_ns(vip, now_ns) + EXPIRY_SLACK_NS);
+}
+
 bool vip_may_announce(const struct vip *vip, uint64_t now_ns)
 {
     return vip->phase == VIP_HELD && now_ns < end_ns(vip);

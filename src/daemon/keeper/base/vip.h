@@ -125,6 +125,8 @@ enum vip_due vip_due(const struct vip *vip, uint64_t now_ns);
 
 /* Returns when vip_due() next has an action, or UINT64_MAX. */
 uint64_t vip_next_ns(const struct vip *vip, uint64_t now_ns);
+/* Returns when the addresses count as lost if the keeper stalls now, or CLOCK_NEVER_NS. */
+uint64_t vip_expiry_ns(const struct vip *vip, uint64_t now_ns);
 
 /* True if the VIP may be announced: it is held, and neither its deadline nor its address lifetime
  * has expired. */

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: MIT
 #include "links/engine_link.h"
 
+#include "common/clock.h"
 #include "common/span.h"
 #include "ipc/alive.h"
 #include "log/log.h"
 
 #include <errno.h>
+#include <sys/timerfd.h>
 
 void engine_link_fail(struct engine_link *link)
 {
@@ -54,4 +56,15 @@ void engine_link_reset_watchdog(struct engine_link *link, uint64_t now_ns, bool 
 
     link->alive_ns = now_ns + next_s * NS_PER_S;
     ipc_alive_reset(link->alive_fd, next_s);
+}
+
+void engine_link_set_expiry(struct engine_link *link, uint64_t at_ns)
+{
+    const uint64_t value_ns = at_ns == CLOCK_NEVER_NS ? 0 : at_ns;
+    const struct itimerspec value = {.it_value = {.tv_sec = (time_t)(value_ns / NS_PER_S),
+                                                  .tv_nsec = (long)(value_ns % NS_PER_S)}};
+
+    if (value_ns != link->expiry_ns)
+        (void)timerfd_settime(link->expiry_fd, TFD_TIMER_ABSTIME, &value, NULL);
+    link->expiry_ns = value_ns;
 }

@@ -14,8 +14,10 @@ struct engine_link {
     struct ipc_message backlog[ENGINE_BACKLOG_MAX]; /* a ring, so that sending never allocates */
     unsigned first;
     unsigned unsent;
-    int alive_fd;      /* see IPC_FD_ALIVE */
-    uint64_t alive_ns; /* when the watchdog timer must be reset */
+    int alive_fd;       /* see IPC_FD_ALIVE */
+    uint64_t alive_ns;  /* when the watchdog timer must be reset */
+    int expiry_fd;      /* see IPC_FD_EXPIRY */
+    uint64_t expiry_ns; /* its setting; 0: stopped */
     /* When to kill an engine that missed a deadline and has sent nothing since; CLOCK_NEVER_NS if
      * it has missed none. */
     uint64_t silent_end_ns;
@@ -34,6 +36,8 @@ void engine_link_flush(struct engine_link *link);
 /* Resets the keeper's watchdog timer. Without it, an engine whose keeper is frozen would keep
  * claiming addresses that have expired. The timer runs longer while the keeper has no VIP. */
 void engine_link_reset_watchdog(struct engine_link *link, uint64_t now_ns, bool has_vip);
+/* Sets IPC_FD_EXPIRY to `at_ns`, which may be CLOCK_NEVER_NS. */
+void engine_link_set_expiry(struct engine_link *link, uint64_t at_ns);
 
 /* Ends the loop after this iteration, because the engine is faulty or the parent aborts. */
 void engine_link_fail(struct engine_link *link);

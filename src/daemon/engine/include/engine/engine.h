@@ -20,6 +20,7 @@ struct engine_descriptors {
     int own_alive;     /* IPC_FD_OWN_ALIVE, or -1 */
     int webhook;       /* IPC_FD_WEBHOOK, or -1 */
     int checker_alive; /* IPC_FD_CHECKER_ALIVE, or -1 */
+    int expiry;        /* IPC_FD_EXPIRY, or -1 */
 };
 
 /* Runs the engine until the keeper stops it or is lost. Returns the exit code: 0 after a clean

@@ -14,6 +14,7 @@ struct keeper_setup {
     int engine_fd;  /* see ipc/ipc.h */
     int checker_fd; /* see ipc/checker.h */
     int due_fd;     /* see IPC_FD_DEADLINE */
+    int expiry_fd;  /* see IPC_FD_EXPIRY */
     int alive_fd;   /* see ipc/alive.h */
     bool may_kill;  /* see privilege_drop_keeper() */
 };

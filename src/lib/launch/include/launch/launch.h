@@ -7,7 +7,7 @@
 #include <sys/types.h>
 
 #define LAUNCH_FD_FIRST 3 /* the first descriptor that a program is given */
-#define LAUNCH_FDS_MAX  13
+#define LAUNCH_FDS_MAX  14
 
 struct launch_process {
     pid_t pid; /* 0 if there is no process; then `pidfd` is not valid */

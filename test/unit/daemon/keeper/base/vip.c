@@ -377,6 +377,30 @@ static void test_a_renewal_may_join_another_from_halfway_on(void **state)
     assert_false(vip_may_renew_early(&vip, start_ns + 900 * NS_PER_MS));
 }
 
+static void test_the_expiry_for_the_engine_never_precedes_the_keepers_own_timer(void **state)
+{
+    const uint64_t now_ns = 100 * NS_PER_S;
+    struct vip vip;
+
+    (void)state;
+    vip_init_absent(&vip, 2, 0);
+    assert_int_equal(vip_expiry_ns(&vip, now_ns), CLOCK_NEVER_NS);
+    vip_note_renewed(&vip, now_ns, 2);
+    vip_note_added(&vip, now_ns, now_ns + 340 * NS_PER_MS);
+    assert_int_equal(vip_expiry_ns(&vip, now_ns), now_ns + 1950 * NS_PER_MS);
+
+    /* Too little of a long lease is left for a renewal, so the keeper removes the address. */
+    vip_init_absent(&vip, 2, NS_PER_S);
+    vip_note_renewed(&vip, now_ns, 1);
+    vip_note_added(&vip, now_ns, now_ns + 2 * NS_PER_S);
+    assert_int_equal(vip_expiry_ns(&vip, now_ns), now_ns + 1050 * NS_PER_MS);
+
+    vip_init_absent(&vip, 0, 0);
+    vip_note_renewed(&vip, now_ns, VIP_FOR_EVER);
+    vip_note_added(&vip, now_ns, now_ns + NS_PER_S);
+    assert_int_equal(vip_expiry_ns(&vip, now_ns), CLOCK_NEVER_NS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -401,6 +425,7 @@ int main(void)
         cmocka_unit_test(test_a_sole_holder_keeps_its_addresses_for_30_s_after_the_deadline),
         cmocka_unit_test(test_another_host_cancels_the_extension_until_the_next_deadline),
         cmocka_unit_test(test_the_extension_ends_at_once_and_with_the_addresses),
+        cmocka_unit_test(test_the_expiry_for_the_engine_never_precedes_the_keepers_own_timer),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

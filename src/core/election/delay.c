@@ -114,7 +114,8 @@ struct delay_finding delay_find(const struct core *core, uint8_t vip,
     const struct delay_finding none = {DELAY_NONE, VIP_READY_YES, REASON_NONE, core->now};
     const uint64_t vips = group_remaining_vips(core, vip);
     struct delay_finding ret = none;
-    EACH_BIT (other, vips)
+    /* A VIP that a reload adds to the group must not make this node release the others. */
+    EACH_BIT (other, own_may_hold(core, vip) ? 0 : vips)
         keep_later(&ret, DELAY_BOOTED, core->delays[other].claims_at);
     if (ret.kind != DELAY_NONE)
         return ret;
@@ -272,7 +273,7 @@ static struct mono next_second(const struct core *core, uint8_t vip)
         return (struct mono){0};
     const struct group_fitness group = group_fitness(core, vip);
     const uint64_t left_ns = mono_elapsed(delay_find(core, vip, &group).until, core->now);
-    return left_ns == 0 ? (struct mono){0} : mono_add(core->now, (left_ns - 1) % NS_PER_S + 1);
+    return mono_add(core->now, left_ns == 0 ? 0 : (left_ns - 1) % NS_PER_S + 1);
 }
 
 struct mono delay_deadline(const struct core *core)

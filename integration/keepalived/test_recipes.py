@@ -5,6 +5,7 @@
 Each recipe of lab/recipes.py meets the same faults and the same limits at every stage. The stage
 "keepalived" shows that keepalived itself keeps those limits."""
 import contextlib
+import dataclasses
 import shutil
 import time
 
@@ -124,6 +125,43 @@ def test_the_preferred_host_reboots_and_its_service_starts_slowly(start, name, s
     pair, judge = start(recipes.SLOW_BY_NAME[name], stage, edits=False)
     judge.fail_over(pair.preferred.cut_power, pair.recipe.host_failover_seconds)
     judge.recover(pair.power_on)
+    judge.conclude()
+
+
+@pytest.mark.parametrize("stage", ("keepalived", "finished"))
+@pytest.mark.parametrize("name", recipes.DELAYED_BY_NAME)
+def test_the_startup_delay_covers_the_boot_of_the_preferred_host(start, name, stage):
+    pair, judge = start(recipes.DELAYED_BY_NAME[name], stage, edits=False)
+    judge.fail_over(pair.preferred.cut_power, pair.recipe.host_failover_seconds)
+    judge.recover(pair.power_on)
+    judge.conclude()
+
+
+@pytest.mark.parametrize("stage", ("keepalived", "finished"))
+def test_the_startup_delay_covers_the_late_network_of_a_standby(start, stage):
+    pair, judge = start(recipes.DELAYED_BY_NAME["redis"], stage, edits=False)
+    changes = pair.cluster.changes()
+    with judge.event("late network", 0):
+        pair.standby.cut_power()
+        pair.standby.power_on(until="basic.target", has_network=False)
+        pair.wait_started(pair.standby)
+        time.sleep(pair.recipe.startup_seconds - 2)
+        pair.cluster.net.heal()
+        pair.settle()
+        time.sleep(pair.recipe.host_failover_seconds)
+    judge.conclude()
+    assert pair.cluster.changes() == changes
+
+
+@pytest.mark.parametrize("stage", ("keepalived", "finished"))
+def test_a_rolling_reboot_that_does_not_wait_costs_the_rest_of_the_startup_delay(start, stage):
+    recipe = dataclasses.replace(recipes.SLOW_BY_NAME["slow"], startup_seconds=10)
+    pair, judge = start(recipe, stage, edits=False)
+    judge.fail_over(pair.preferred.cut_power, recipe.host_failover_seconds)
+    pair.power_on()
+    with judge.event("rolling reboot", recipe.startup_seconds + recipe.host_failover_seconds):
+        pair.standby.shell("systemctl stop keepalived vipgossipd")
+        pair.settle()
     judge.conclude()
 
 

@@ -21,7 +21,8 @@ class Pair:
         self.preferred, self.standby = self.hosts
         for host in self.hosts:
             host.shell("systemctl enable --now keepalived")
-            cluster.wait_holder("n1")
+            cluster.wait_holder("n1", seconds=RETURN_SECONDS)
+        time.sleep(recipe.startup_seconds)  # keepalived on n2 is no standby before then
         self.client = recipe.client(cluster.net.hosts[network.CLIENT].ns, lab_cluster.VIP)
         cluster.closers.append(self.client.close)
         self.settle()
@@ -94,11 +95,14 @@ class Pair:
         if self.uses_keepalived and not self.recipe.stays_away:
             self.preferred.shell("systemctl start keepalived")
 
+    def wait_started(self, host: server_host.ServerHost) -> None:
+        daemon = "keepalived" if self.uses_keepalived else "vipgossipd"
+        self.cluster.wait_until(lambda: host.run(
+            "show", "-P", "ExecMainStartTimestamp", daemon).strip(), f"the boot starts {daemon}")
+
     def power_on(self) -> None:
         self.preferred.power_on()
-        daemon = "keepalived" if self.uses_keepalived else "vipgossipd"
-        self.cluster.wait_until(lambda: self.preferred.run(
-            "show", "-P", "ExecMainStartTimestamp", daemon).strip(), f"the boot starts {daemon}")
+        self.wait_started(self.preferred)
         if self.recipe.stays_away:
             time.sleep(2 * recipes.CHECK_SECONDS)  # the check finds no service
             self.repair_service()

@@ -86,6 +86,10 @@ def install_redis(host: server_host.ServerHost, more: str = "") -> None:
     host.put(f"{server_host.UNITS}/redis-server.service.d/lab.conf", "[Service]\nPrivateUsers=no\n")
 
 
+def install_slowly_copying_redis(host: server_host.ServerHost) -> None:
+    install_redis(host, "repl-diskless-sync-delay 5\n")  # the default of Redis 7
+
+
 def install_primary_or_replica(host: server_host.ServerHost) -> None:
     install_redis(host, f"replicaof {PEERS['n2']} 6379\n" if host.host.name == "n2" else "")
 
@@ -98,6 +102,7 @@ class Recipe:
     notify: str = ""  # the script's text; PEER stands for the other host
     weight: int = 0
     advert_seconds: int = 1
+    startup_seconds: int = 0
     check_run_seconds: int = 0  # how long the check takes to give up on a dead service
     has_data: bool = False
     # The service is not started at boot, and a repaired n1 must not get the VIP back.
@@ -143,6 +148,8 @@ class Recipe:
             host.put(CHECK, f"#!/bin/sh\n{self.check}", 0o755)
             text = VRRP_SCRIPT.format(check=CHECK, interval=CHECK_SECONDS,
                                       weight=f"weight {self.weight}" if self.weight else "") + text
+        if self.startup_seconds:
+            text = f"global_defs {{\n    vrrp_startup_delay {self.startup_seconds}\n}}\n{text}"
         if self.notify:
             host.put(NOTIFY, f"#!/bin/sh\n{self.notify}".replace("PEER", PEERS[name]), 0o755)
         host.put("/etc/keepalived/keepalived.conf", text)
@@ -182,3 +189,11 @@ BY_NAME = {"nginx": NGINX, "haproxy": HAPROXY, "redis": REDIS, "database": DATAB
 # that of the second.
 SLOW_BY_NAME = {"slow": Recipe("/usr/sbin/haproxy", install_slow_haproxy),
                 "awaited": Recipe("/usr/sbin/haproxy", install_awaited_haproxy)}
+
+# Only the startup delay covers the start of the first, and the copy of the second.
+DELAYED_BY_NAME = {
+    "late_service": Recipe("/usr/sbin/haproxy", lambda host: install_slow_haproxy(host, 10),
+                           startup_seconds=10),
+    "redis": dataclasses.replace(REDIS, install_service=install_slowly_copying_redis,
+                                 advert_seconds=1, startup_seconds=10),
+}

@@ -50,11 +50,12 @@ class ServerHost(systemd.Machine):
         self.host.ns.ip("addr flush dev eth0 scope global", "neigh flush all")
         self.host.ns.run("nft", "flush", "ruleset")
 
-    def power_on(self, until: str = "vg.target") -> None:
+    def power_on(self, until: str = "vg.target", has_network: bool = True) -> None:
         self.last_unit = until
         self.host.add_address(f"{self.host.v4}/16")
         self.host.add_address(f"{self.host.v6}/64")
-        self.net.heal()
+        if has_network:
+            self.net.heal()
         self.boot()
 
     def print_journal(self) -> None:

@@ -4,6 +4,7 @@ previous release, unless a comment says why one of them is no baseline."""
 import functools
 from typing import Any
 
+from lab import config
 from lab.profiles import router
 from versus.combinations import Situation
 from versus.model import PREVIOUS, VIP, Clients, Step
@@ -52,7 +53,7 @@ ROUTERS = [
              settings=needs_gateway(router.V6)),
     Routed("check-without-unicast-arp", "A checked gateway boots late, and ignores unicast ARP.",
            SWITCHOVER, "n2", network="late-router", setup=[IGNORES_UNICAST_ARP],
-           settings=needs_gateway(router.V4, fall=1)),
+           settings=config.merge(needs_gateway(router.V4, fall=1), KEEPS)),
     *(Routed(f"router-takes-unicast-{kind}", "The holder dies. The router ignores broadcasts.",
              POWER_CUT, "n2", setup=router_takes_only_unicast(kind))
       for kind in ("request", "reply")),
@@ -104,7 +105,8 @@ PACING = [
              [limit_arp(600), *POWER_CUT], "n2", settings={
                  "vip": {f"more{i}": {"address": f"10.77.0.{110 + i}"} for i in range(29)}}),
     Routed("limited-switchovers", "A drain ends at once, twice, on a switch that limits ARP.",
-           [limit_arp(15), *[drain("n1"), wait(0.3), undrain("n1"), wait(2)] * 2, wait(5)], "n1"),
+           [limit_arp(15), *[drain("n1"), wait(0.3), undrain("n1"), wait(2)] * 2, wait(5)], "n1",
+           settings=KEEPS),
     Filtered("first-announcements-are-lost", "The holder dies, and four broadcasts are lost.",
              [switch_drops(f'iifname "n2" oifname "client" arp saddr ip {VIP} '
                            "numgen inc mod 1000 < 4"), *POWER_CUT], "n2"),

@@ -54,6 +54,8 @@ class Person:
         """Every command of the sentence, on the node that it names or on `reader`."""
         sentence = STOP.sub(r"run 'systemctl disable --now \1'", sentence)
         sentence = START.sub(r"run 'systemctl \1 vipgossipd'", sentence)
+        if "read the log of vipgossipd on this host" in sentence:
+            self.seen += self.cluster[reader].log_text()
         setting = SETTING.search(sentence)
         everywhere = "on every node" in sentence
         if setting:

@@ -326,7 +326,7 @@ def test_the_restart_of_a_standby_is_not_shown_as_a_change(three, page):
 @timing.sensitive()
 def test_a_priority_for_one_vip_is_shown(make_cluster, serve, browser):
     cluster = make_cluster(2, vip={"db": {"address": ["10.77.0.101"],
-                                  "node": {"n2": {"priority": 250}}}})
+                                          "node": {"n2": {"priority": 250}}}})
     cluster.start()
     browser.open(serve(cluster["n1"]).url)
     browser.wait_text("#nodes", r"(?s)\b200\s+n2.*\b150 \(db.250\)")

@@ -62,8 +62,8 @@ async function look() {
 }
 
 /* Sends one request at a time, and another at once if an event arrives meanwhile. It polls in a
- * hidden tab too, for the title and the icon. A browser runs setInterval() only once a minute there,
- * but does not slow down a timer that a response has started. */
+ * hidden tab too, for the title and the icon. A browser runs setInterval() only once a minute
+ * there, but does not slow down a timer that a response has started. */
 let looking = false;
 let again = false;
 async function refresh() {

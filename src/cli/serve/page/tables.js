@@ -95,7 +95,7 @@ function nodeNote(node, age) {
   return `${what} ${span(node.last_heard_ms + age)} ago`;
 }
 
-/* Returns "200", or "200 (web 150)" if the priority differs for a VIP, as `vipgossip status` does. */
+/* Returns "200", or "200 (web 150)" if the priority differs for a VIP. */
 function priorityOf(node) {
   if (node.witness) return 'witness';
   const differing = Object.entries(node.effective_priority || {})

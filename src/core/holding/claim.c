@@ -98,13 +98,13 @@ static uint64_t probe_spacing(const struct core *core, uint8_t vip)
 }
 
 /* Returns the pause after a reply from a host that is about to remove the address. keepalived does
- * that at once, so the first four probes follow closely. The pauses then grow fast, because a
+ * that at once, so the first three probes follow closely. The pauses then grow fast, because a
  * switch may shut a port that sends too many ARP packets [SPEC R66, R162]. */
 static uint64_t pause_after_reply_ns(const struct core *core, uint8_t vip)
 {
     const uint64_t spacing_ns = probe_spacing(core, vip);
     const struct mono second = mono_add(core->arbiters[vip].waits_since, spacing_ns);
-    return span_max(spacing_ns, span_min(2 * mono_elapsed(core->now, second), PROBE_PAUSE_MAX_NS));
+    return span_max(spacing_ns, span_min(3 * mono_elapsed(core->now, second), PROBE_PAUSE_MAX_NS));
 }
 
 /* Has the timer expired without firing yet? It fires once the sockets are drained. Until then, a

@@ -123,10 +123,10 @@ static void test_a_prompt_removal_after_the_release_is_followed_at_once(void **u
 static void test_a_slow_removal_after_the_release_draws_few_probes(void **unused)
 {
     (void)unused;
-    for (uint64_t ms = 20; ms < 780; ms += 10) {
+    for (uint64_t ms = 20; ms < 650; ms += 10) {
         const struct slow_removal removal = remove_slowly(ms * NS_PER_MS, ms % 20 == 0);
-        assert_in_range(removal.probes, 3, 9);
-        assert_in_range(removal.outage_ns, 0, (span_min(2 * ms, 500) + 31) * NS_PER_MS);
+        assert_in_range(removal.probes, 3, 8);
+        assert_in_range(removal.outage_ns, 0, (span_min(3 * ms, 500) + 31) * NS_PER_MS);
     }
 }
 

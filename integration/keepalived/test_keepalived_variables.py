@@ -287,8 +287,7 @@ def test_a_tracked_interface_that_is_missing_is_reported(run):
 @pytest.mark.parametrize("name", ("VIRTUAL_IPS", "VIRTUAL_IPADDRESS_1"))
 @timing.sensitive()
 def test_master_wins_against_backup_without_priorities(run, name, old, master, backup):
-    """With equal priorities a hash decides, which favours one of the two assignments. The
-    tracked interface is no check in release 1.4, and that difference must raise no alarm."""
+    """With equal priorities a hash decides, which favours one of the two assignments."""
     if old and (reason := earlier.missing()):
         pytest.skip(reason)
 

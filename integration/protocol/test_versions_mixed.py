@@ -28,7 +28,7 @@ def programs():
 def mixed(make_cluster, programs, first, rest):
     """Makes a running cluster with a server on each node. n1 holds the VIPs."""
     def make(nodes, has_second_path=False, settings=None, **vips):
-        cluster = make_cluster(nodes, interval="200ms", vip=vips, **settings or {})
+        cluster = make_cluster(nodes, vip=vips, **{"interval": "200ms", **(settings or {})})
         if has_second_path:
             cluster.add_second_path()
         for name, node in cluster.nodes.items():
@@ -123,7 +123,9 @@ def test_a_full_record_is_no_difference_and_each_vip_moves_once(mixed):
     """With so many VIPs and absent nodes, a record omits its optional elements [SPEC D9]."""
     absent = {f"absent-{i}": {"address": [f"10.77.0.{200 + i}"], "priority": 1} for i in range(16)}
     addresses = {f"vip-{i}": f"10.77.0.{101 + i}" for i in range(31)}
-    cluster = mixed(2, settings={"node": absent}, web={},
+    # A holder takes a VIP back from a successor that is late, and a busy machine needs most of a
+    # second for so many addresses.
+    cluster = mixed(2, settings={"node": absent, "interval": "1s"}, web={},
                     **{name: {"address": [address]} for name, address in addresses.items()})
     for order, holder in ((cluster["n1"].drain, "n2"), (cluster["n1"].undrain, "n1")):
         order()

@@ -30,7 +30,7 @@ function freeRanges() {
   return ranges.map(range => range.join('-'));
 }
 
-/* Returns the tone of a VIP, and its verdict in words. An older daemon has no verdict. */
+/* Returns the tone of a VIP, and its verdict in words. */
 function describe(vip) {
   if (vip.verdict === 'down') return { tone: 'bad', words: 'down' };
   if (vip.verdict === 'served' || isUnprotected(vip)) {

@@ -496,7 +496,7 @@ local function dissect_record(outer, tree)
             end
         end
         seq = numbers.seq
-        return said, math.min(elements, 20) - 9
+        return said, math.min(elements, 21) - 9
     end)
     if cursor.at ~= cursor.stop then
         complain("something follows the record")

@@ -303,6 +303,10 @@ def test_notify_scripts_stop_the_playbook_before_it_changes_anything(pair):
 
 def test_a_service_that_notify_stop_stops_is_rolled_back(pair):
     start_keepalived(pair, notify=NOTIFY)
+    # vipgossipd starts the service when it takes the VIP, which would undo an earlier stop.
+    pair.hosts["n1"].path("etc/keepalived/stop.sh").write_text(
+        """(sleep 3; timeout 20 sh -c 'until vipgossip status --json | grep -q \\"started\\"; do
+        sleep 0.2; done'; systemctl stop web) &\n""")
     result = pair.play("from-keepalived", *FORCE, inventory=pair.vary(
         vipgossip_vips=[{"name": "web", "address": VIP, "service": "web.service"}]))
     assert_rolled_back(pair, result)

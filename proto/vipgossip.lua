@@ -42,6 +42,7 @@ local TOTAL_MAX = {chunk = 3 + 18 * 64 + 38 * 262144, inventory = 65536}
 local RANGES = {
     ["record.interval"] = {10, 10000}, ["record.next"] = {0, 100000}, ["record.flags"] = {0, 31},
     ["record.understands"] = {0, 255}, ["record.contact"] = {0, 0xFFFFFFFFFF},
+    ["record.delay"] = {0, 0xFFFFF},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["vip.assigned"] = {0, 3}, ["item.key_id"] = {0, 255},
     ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000}, ["vip.shortfall"] = {0, 255},

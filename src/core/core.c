@@ -316,6 +316,27 @@ static void run_timers(struct core *core)
     probes_timer(core);
 }
 
+/* An arbiter may change the record or affect other VIPs, so a second pass may be needed. */
+static void run_arbiters(struct core *core, bool timer)
+{
+    for (uint8_t pass = 0; core->dirty && pass < 2; pass++) {
+        core->dirty = false;
+        core->decided = core->now;
+        reach_judge(core);
+        dissent_step(core);
+        tenancy_step(core);
+        take_step(core);
+        delay_step(core);
+        own_compose(core);
+        if (recovery_step(core))
+            own_compose(core);
+        if (spread_step(core))
+            own_compose(core); /* a group follows its leading VIP */
+        for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+            arbiter_step(core, vip, timer && pass == 0);
+    }
+}
+
 void core_step(struct core *core, const struct event *event, struct actions *ret)
 {
     ASSERT(!mono_before(event->now, core->now));
@@ -359,23 +380,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     start_step(core, timer);
     electorate_step(core);
     bool changed = core->dirty;
-    /* An arbiter may change the record or affect other VIPs, so a second pass may be needed. */
-    for (uint8_t pass = 0; core->dirty && pass < 2; pass++) {
-        core->dirty = false;
-        core->decided = core->now;
-        reach_judge(core);
-        dissent_step(core);
-        tenancy_step(core);
-        take_step(core);
-        delay_step(core);
-        own_compose(core);
-        if (recovery_step(core))
-            own_compose(core);
-        if (spread_step(core))
-            own_compose(core); /* a group follows its leading VIP */
-        for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
-            arbiter_step(core, vip, timer && pass == 0);
-    }
+    run_arbiters(core, timer);
     shared_failure_step(core);
     reach_step(core);
     verify_step(core);

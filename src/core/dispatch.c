@@ -110,6 +110,19 @@ static void handle_reach(struct core *core, const struct event *event)
     }
 }
 
+/* Handles the events that say what has become of the keeper's probes. */
+static void handle_probe_result(struct core *core, const struct event *event)
+{
+    if (event->type == EVENT_LINK_PROBE)
+        handle_link_probe(core, event);
+    else if (event->type == EVENT_REACH)
+        handle_reach(core, event);
+    else if (event->type == EVENT_PING)
+        verify_on_ping(core, event);
+    else
+        probes_on_synced(core);
+}
+
 static void handle_mute(struct core *core, const struct event *event)
 {
     core->mute = event->mute.mute;
@@ -138,16 +151,10 @@ void dispatch_event(struct core *core, const struct event *event)
         handle_sighting(core, event);
         break;
     case EVENT_LINK_PROBE:
-        handle_link_probe(core, event);
-        break;
     case EVENT_REACH:
-        handle_reach(core, event);
-        break;
     case EVENT_PING:
-        verify_on_ping(core, event);
-        break;
     case EVENT_SYNCED:
-        probes_on_synced(core);
+        handle_probe_result(core, event);
         break;
     case EVENT_UNREACHABLE:
         suspicion_on_port_closed(core, event->unreachable.peer);

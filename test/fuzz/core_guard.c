@@ -168,6 +168,32 @@ static bool is_in_conflict(const struct core_guard *guard, uint8_t vip, struct m
     return view.in_conflict;
 }
 
+static void check_addition(struct core_guard *guard, const struct action *action,
+                           const struct event *event)
+{
+    struct core_guard_vip *vip = &guard->vips[action->address.vip];
+    const struct core_vip *config = &guard->config->vips[action->address.vip];
+    /* After a reload it may be none any more, and holds until another one claims. */
+    MUST((config->candidates >> guard->config->self & 1) != 0 ||
+         is_put_back(event, action->address.vip));
+    MUST(!guard->stopping);
+    MUST(vip->state == VIP_CLAIMING || vip->state == VIP_HOLDING);
+    if (vip->requested && is_put_back(event, action->address.vip)) {
+        /* What is put back keeps the deadline that it had [SPEC R69]. */
+        MUST(action->address.until.ns == vip->until_ns);
+    } else {
+        vip->interval_ns = guard->config->interval_ns;
+        MUST(action->address.until.ns > event->now.ns);
+        /* Nothing is claimed before everybody was asked [SPEC R40]. */
+        MUST((guard->asking >> action->address.vip & 1) == 0 ||
+             !core_is_in_hello(guard->core, action->address.vip));
+    }
+    vip->requested = true;
+    vip->may_be_there = true;
+    vip->pending = ADDRESS_ADDED;
+    vip->until_ns = action->address.until.ns;
+}
+
 static void check_address(struct core_guard *guard, const struct action *action,
                           const struct event *event)
 {
@@ -176,25 +202,7 @@ static void check_address(struct core_guard *guard, const struct action *action,
     const struct core_vip *config = &guard->config->vips[action->address.vip];
     switch (action->type) {
     case ACTION_ADDRESS_ADD:
-        /* After a reload it may be none any more, and holds until another one claims. */
-        MUST((config->candidates >> guard->config->self & 1) != 0 ||
-             is_put_back(event, action->address.vip));
-        MUST(!guard->stopping);
-        MUST(vip->state == VIP_CLAIMING || vip->state == VIP_HOLDING);
-        if (vip->requested && is_put_back(event, action->address.vip)) {
-            /* What is put back keeps the deadline that it had [SPEC R69]. */
-            MUST(action->address.until.ns == vip->until_ns);
-        } else {
-            vip->interval_ns = guard->config->interval_ns;
-            MUST(action->address.until.ns > event->now.ns);
-            /* Nothing is claimed before everybody was asked [SPEC R40]. */
-            MUST((guard->asking >> action->address.vip & 1) == 0 ||
-                 !core_is_in_hello(guard->core, action->address.vip));
-        }
-        vip->requested = true;
-        vip->may_be_there = true;
-        vip->pending = ADDRESS_ADDED;
-        vip->until_ns = action->address.until.ns;
+        check_addition(guard, action, event);
         break;
     case ACTION_ADDRESS_REMOVE:
         vip->requested = false;

@@ -183,6 +183,17 @@ static void test_keepalived_is_a_rival_by_its_configuration(void **state)
 #define SERVER   "virtual_server 10.0.0.100 80 {\n real_server 10.0.0.7 80 {\n }\n}\n"
 #define INSTANCE "vrrp_instance a {\n virtual_ipaddress {\n  10.0.0.100/24 dev eth0\n }\n}\n"
 
+static void start_keepalived_with(const struct patient *patient, const char *option)
+{
+    char path[sizeof(patient->root) + 32];
+
+    (void)snprintf(path, sizeof(path), "%s/proc/812/cmdline", patient->root);
+    FILE *file = fopen(path, "we");
+    assert_non_null(file);
+    assert_true(fprintf(file, "keepalived%c%s%c", '\0', option, '\0') > 0);
+    assert_int_equal(fclose(file), 0);
+}
+
 static void test_a_keepalived_that_only_balances_is_accepted(void **state)
 {
     static const char file[] = "/etc/keepalived/keepalived.conf";
@@ -203,10 +214,10 @@ static void test_a_keepalived_that_only_balances_is_accepted(void **state)
     lay(patient, file, SERVER "include missing.conf\n");
     expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
     lay(patient, file, SERVER "vrrp_instance a {\n virtual_ipaddress {\n@lb1 10.0.0.100\n }\n}\n");
-    lay(patient, "/proc/812/cmdline", "-ilb1");
+    start_keepalived_with(patient, "-ilb1");
     expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
     lay(patient, file, SERVER);
-    lay(patient, "/proc/812/cmdline", "--use-file=/etc/keepalived/keepalived.conf.old");
+    start_keepalived_with(patient, "--use-file=/etc/keepalived/keepalived.conf.old");
     expect(patient, doctor_other_daemons, DOCTOR_FAIL, "(pid 812)", "keepalived");
 }
 

@@ -114,6 +114,8 @@ static void step(struct cluster *cluster, int node, struct event *event)
         } else if (actions->items[i].type == ACTION_ADDRESS_REMOVE) {
             answer.address.change = ADDRESS_REMOVED;
             step(cluster, node, &answer);
+        } else if (actions->items[i].type == ACTION_SYNC) {
+            step(cluster, node, &(struct event){.type = EVENT_SYNCED});
         }
     }
     free(actions);

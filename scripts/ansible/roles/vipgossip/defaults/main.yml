@@ -64,11 +64,9 @@ vipgossip_witness: false
 # The new key, during rotate-key.yml.
 # vipgossip_key_next: !vault ...
 # Otherwise this file on the controller, which the first run creates with mode 0600. It may be
-# encrypted with ansible-vault afterwards. It is hidden, or -i FOLDER would make Ansible print it as
-# a host name. An existing file of that name without the dot is used instead.
-vipgossip_key_path: >-
-  {{ inventory_dir }}/{{ '' if (inventory_dir ~ '/vipgossip-' ~ vipgossip_cluster ~ '.key') is file
-  else '.' }}vipgossip-{{ vipgossip_cluster }}.key
+# encrypted with ansible-vault afterwards. At this default path, a new file gets a dot before its
+# name, or -i FOLDER would make Ansible print the key as a host name.
+vipgossip_key_path: "{{ inventory_dir }}/vipgossip-{{ vipgossip_cluster }}.key"
 
 # ----------------------------------------------------------------------------------- installation
 # deb:         vipgossip_deb, a path on the controller or a URL; or the .deb in vipgossip_release,

@@ -124,13 +124,13 @@
 - name: Warn about a key that Ansible would print as a host name
   ansible.builtin.debug:
     msg: >-
-      WARNING: the cluster key {{ vipgossip_key_path }} is in the inventory folder
+      WARNING: the cluster key {{ __vipgossip_key_path }} is in the inventory folder
       {{ __vipgossip_exposing | first }}, where Ansible reads it as a host name and prints it. Put
       a dot before the file's name, and also in vipgossip_key_path if you have set that. If other
       people can read Ansible's output, then run rotate-key.yml.
   vars:
     __vipgossip_exposing: >-
-      {%- set path = vipgossip_key_path | expanduser | realpath -%}
+      {%- set path = __vipgossip_key_path | expanduser | realpath -%}
       {%- set configured = query('ansible.builtin.config', 'DEFAULT_HOST_LIST') | flatten -%}
       {%- set folders = [] -%}
       {%- for source in (ansible_inventory_sources | list + configured) | map('realpath')
@@ -146,7 +146,7 @@
 
 - name: Look for an unfinished key rotation
   ansible.builtin.stat:
-    path: "{{ vipgossip_key_path }}.next"
+    path: "{{ __vipgossip_key_path }}.next"
   register: __vipgossip_next
   delegate_to: localhost
   become: false
@@ -158,8 +158,8 @@
     that: vipgossip_key_next is not defined and not __vipgossip_next.stat.exists | default(false)
     fail_msg: >-
       {{ 'vipgossip_key_next is set' if vipgossip_key is defined
-      else vipgossip_key_path ~ '.next exists' }}: run rotate-key.yml to finish the rotation. If the
-      key is in variables, then set vipgossip_key to the value of vipgossip_key_next.
+      else __vipgossip_key_path ~ '.next exists' }}: run rotate-key.yml to finish the rotation. If
+      the key is in variables, then set vipgossip_key to the value of vipgossip_key_next.
     quiet: true
   run_once: true
   when: not vipgossip_rotating | default(false)

@@ -44,8 +44,8 @@
       {{ inventory_hostname }} runs with a different cluster key than the controller has. Replacing
       it on this node alone would cut the node off. To keep the cluster's key, copy this host's
       {{ __vipgossip_directory }}/cluster.key {{ 'into vipgossip_key' if vipgossip_key is defined
-      else 'to ' ~ vipgossip_key_path }} on the controller, and run the playbook again. You can then
-      change the key with rotate-key.yml.
+      else 'to ' ~ __vipgossip_key_path }} on the controller, and run the playbook again. You can
+      then change the key with rotate-key.yml.
     quiet: true
 
 - name: Write and apply

@@ -45,7 +45,7 @@
 
 - name: Check that the key file is not encrypted
   ansible.builtin.command:
-    argv: [grep, -q, "^[$]ANSIBLE_VAULT", "{{ vipgossip_key_path }}"]
+    argv: [grep, -q, "^[$]ANSIBLE_VAULT", "{{ __vipgossip_key_path }}"]
   register: __vipgossip_vaulted
   delegate_to: localhost
   become: false
@@ -65,7 +65,7 @@
 - name: Create the new key on the controller
   ansible.builtin.include_tasks: key_make.yml
   vars:
-    __vipgossip_path: "{{ vipgossip_key_path }}.next"
+    __vipgossip_path: "{{ __vipgossip_key_path }}.next"
   when: vipgossip_key is not defined
 
 - name: Read the new key
@@ -73,7 +73,7 @@
     __vipgossip_key_next: "{{ (vipgossip_key_next | default('') or __vipgossip_key_in_file)
       | trim }}"
   vars:
-    __vipgossip_path: "{{ vipgossip_key_path }}.next"
+    __vipgossip_path: "{{ __vipgossip_key_path }}.next"
   no_log: true
 
 - name: Validate the new key

@@ -3,7 +3,7 @@
 ---
 - name: Replace the old key file with the new one
   ansible.builtin.command:
-    argv: [mv, "{{ vipgossip_key_path }}.next", "{{ vipgossip_key_path }}"]
+    argv: [mv, "{{ __vipgossip_key_path }}.next", "{{ __vipgossip_key_path }}"]
   changed_when: true
   delegate_to: localhost
   become: false

@@ -19,7 +19,7 @@
       keepalived on {{ inventory_hostname }} {{ __vipgossip_found if __vipgossip_notify.rc == 0
       else __vipgossip_unknown }}. This playbook does not convert them, so they would not run when a
       VIP moves. To keep them, use 'vipgossip import' and 'vipgossip migrate' instead, as
-      docs/KEEPALIVED.md describes. To drop them, add -e vipgossip_force=true.
+      docs/KEEPALIVED.md describes. To drop them, add '-e vipgossip_force=true' to the command.
   vars:
     __vipgossip_found: has notify scripts ({{ __vipgossip_notify.stdout_lines | join(', ') }})
     __vipgossip_unknown: may have notify scripts ({{ __vipgossip_notify.stderr | default('') }})

@@ -11,6 +11,11 @@ __vipgossip_prefix: "{{ {'tarball': '/usr/local', 'rpm': '/usr'}.get(__vipgossip
 __vipgossip_daemon: "{{ __vipgossip_prefix }}/sbin/vipgossipd"
 __vipgossip_tool: "{{ __vipgossip_prefix }}/bin/vipgossip"
 __vipgossip_directory: /etc/vipgossip
+# The key's file on the controller. At the default path it is hidden, unless it exists there.
+__vipgossip_key_name: "vipgossip-{{ vipgossip_cluster }}.key"
+__vipgossip_key_path: "{{ inventory_dir ~ '/.' ~ __vipgossip_key_name
+  if vipgossip_key_path == inventory_dir | default('') ~ '/' ~ __vipgossip_key_name
+  and vipgossip_key_path is not file else vipgossip_key_path }}"
 __vipgossip_polkit: /etc/polkit-1/rules.d/50-vipgossip.rules
 __vipgossip_units: "{{ __vipgossip_sections | selectattr('service', 'defined')
   | map(attribute='service') | flatten | unique | sort }}"

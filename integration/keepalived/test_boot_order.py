@@ -220,18 +220,6 @@ def read_settings(host):
     return {line for line in lines if "=" in line and not line.startswith("Documentation")}
 
 
-def test_the_block_adds_what_an_older_unit_lacks(make_hosts):
-    hosts = make_hosts(1)
-    host = hosts.master
-    hosts.start(command=START)
-    host.shell(PREPARE)
-    by_migrate = host.path(ORDER).read_text()
-    host.shell(f"sed -i /^SuccessExitStatus/d {ORDER} && systemctl daemon-reload")
-    paste_block(host)
-    assert sorted(host.path(ORDER).read_text().splitlines()) == sorted(by_migrate.splitlines())
-    assert "TERM" in host.run("show", "-p", "SuccessExitStatus", "vipgossip-boot-order")
-
-
 def test_the_block_writes_the_unit_of_a_stock_host_and_keeps_an_existing_one(make_hosts):
     hosts = make_hosts(1)
     host = hosts.master

@@ -195,7 +195,7 @@ def test_a_cluster_is_upgraded_and_a_node_is_drained(make_site):
     site.hosts["node-2"].sh(install)
     site.settle()
     steps, found = re.subn("apt-get install .*", lambda _: install,
-                           pages.block("docs/UPGRADE.md", "vipgossip drain --wait 10s"))
+                           pages.block("docs/UPGRADE.md", "apt-get install"))
     assert found == 1
     site.first.sh(steps)
     site.settle()

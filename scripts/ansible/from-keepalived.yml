@@ -4,8 +4,8 @@
 # every host, where it claims nothing as long as keepalived serves. Then the last keepalived stops,
 # and vipgossip serves within 100 ms. If the deployment fails, that keepalived keeps serving: run
 # this again, or start the others. All hosts roll back if the cluster is unhealthy afterwards, or
-# if a service that worked under keepalived is down. Notify scripts are not converted, so the playbook
-# stops at once if keepalived has any, unless vipgossip_force is set.
+# if a service that worked under keepalived is down. Notify scripts are not converted, so the
+# playbook stops at once if keepalived has any, unless vipgossip_force is set.
 # A host is lost if Ansible cannot reach it, or if a task has failed there. That alone causes no
 # rollback, because keepalived would then take a VIP that the lost host may still hold.
 ---

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Moves the VIPs of this node to others, and keeps them there until back.yml. Where no other node
-# takes one, all is as before and the run ends. Connections are not waited for.
+# takes one, all is as before and the run ends. Connections are not waited for: in a longer
+# wait, the previous release would keep them even for a database.
 ---
 - name: Hand over the VIPs
   when:
@@ -10,11 +11,11 @@
   block:
     - name: Drain the node, and wait for the VIPs to move
       ansible.builtin.command:
-        argv: "{{ __vipgossip_ask + ['drain', '--wait', '1s'] }}"
+        argv: "{{ __vipgossip_ask + ['drain', '--wait', '0s'] }}"
       register: __vipgossip_away
       until: __vipgossip_away.rc == 0
       retries: "{{ __vipgossip_retries }}"
-      delay: 0
+      delay: 1
       changed_when: true
       failed_when: __vipgossip_away.rc != 0 and not vipgossip_force | bool
 

@@ -34,6 +34,12 @@ static bool parse_note(char *text, uint64_t *ret_booted_ns, const char **ret_boo
     return true;
 }
 
+/* Outside a container, only a reboot empties the runtime directory. */
+static bool has_surely_booted(const struct boot_signs *signs)
+{
+    return signs->has_new_run_dir && !signs->is_in_container;
+}
+
 static uint64_t find_boot(const char *path, const struct boot_signs *signs)
 {
     char text[NOTE_MAX];
@@ -46,7 +52,7 @@ static uint64_t find_boot(const char *path, const struct boot_signs *signs)
     if (!parse_note(text, &booted_ns, &boot_id))
         return signs->has_new_run_dir ? signs->now_ns : 0;
     /* In a system container, the unit's sandbox shows the boot id of the container's host. */
-    if (signs->has_new_run_dir && !signs->is_in_container)
+    if (has_surely_booted(signs))
         return signs->now_ns;
     if (strcmp(boot_id, signs->boot_id) == 0 && booted_ns <= signs->now_ns)
         return booted_ns;
@@ -70,5 +76,5 @@ uint64_t boot_begin(const char *state_dir, const struct boot_signs *signs)
     log_notice("cannot write %s: %s; this node may not wait after a reboot", path,
                strerror(-error));
     /* An old note that remains must not turn every restart into a boot. */
-    return booted_ns != signs->now_ns || signs->has_new_run_dir ? booted_ns : 0;
+    return booted_ns != signs->now_ns || has_surely_booted(signs) ? booted_ns : 0;
 }

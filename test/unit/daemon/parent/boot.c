@@ -119,6 +119,7 @@ static void test_a_note_that_cannot_be_replaced_does_not_make_a_restart_wait(voi
     assert_int_equal(mkdir(temporary, 0700), 0);
     assert_int_equal(START("b", 10, NEW_RUN_DIR), 10);
     assert_int_equal(START("b", 20, OLD_RUN_DIR), 0);
+    assert_int_equal(START("b", 30, IN_CONTAINER), 0);
 }
 
 static void test_a_pipe_or_a_missing_directory_does_not_block(void **state)

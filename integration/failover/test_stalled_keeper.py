@@ -60,3 +60,17 @@ def test_status_is_not_ok_once_the_address_of_a_frozen_keeper_has_expired(make_c
     network.kill(keeper, signal.SIGCONT)
     cluster["n1"].assert_exit(1)
     safety.require(cluster.holders() == {"n2"}, "n2 alone holds")
+
+
+@timing.sensitive()
+def test_an_interface_that_cannot_send_delays_no_vip_of_another(make_cluster):
+    cluster = make_cluster(2, vip={"web": {}, "back": {"address": ["10.88.0.100"]}})
+    for number in 1, 2:
+        cluster.net.hosts[f"n{number}"].add_interface("eth1", f"10.88.0.{number}")
+    cluster.start()
+    cluster.wait_holder("n1")
+    cluster.net.hosts["n2"].ns.run(*"tc qdisc add dev eth1 root pfifo limit 0".split())
+    cluster.wait_until(lambda: any(vip["unverified_by"] for vip in cluster["n2"].status()["vips"]),
+                       "the probes of n2 count as lost", 30)
+    cluster["n1"].stop_cleanly()
+    cluster.wait_holder("n2")

@@ -22,6 +22,10 @@
 /* Linux delays a proxy's reply by up to 0.8 s. */
 #define PROXY_REPLY_NS NS_PER_S
 
+/* A batch that a full queue refuses is retried each millisecond. After that the sweep counts as
+ * lost, because the engine waits for it on behalf of all VIPs [SPEC R163]. */
+#define SEND_RETRIES 10
+
 static bool can_probe(struct keeper *keeper, unsigned vip)
 {
     const struct interface *interface = interfaces_of_vip(keeper, vip);
@@ -209,7 +213,7 @@ void probe_step(struct keeper *keeper, unsigned vip)
     if (clock_now_ns() - keeper->probes.began_ns[vip] >= PROBE_REPLY_NS)
         keeper->probes.began_ns[vip] = clock_now_ns();
     const int result = switch_port_send(keeper, interface, frames, count);
-    if (result == -EAGAIN) {
+    if (result == -EAGAIN && sweep->retries++ < SEND_RETRIES) {
         sweep->not_before_ns = clock_now_ns() + NS_PER_MS;
         return;
     }
@@ -217,6 +221,7 @@ void probe_step(struct keeper *keeper, unsigned vip)
         log_debug("vip %s: cannot send a probe on %s: %s", section->name, interface->name,
                   strerror(-result));
     sweep->next = (uint16_t)next;
-    if (sweep->next >= end)
+    sweep->retries = 0;
+    if (sweep->next >= end || result == -EAGAIN)
         sweep_stop(sweep);
 }

@@ -34,6 +34,7 @@ struct sweep {
     bool active;
     bool to_gateway;        /* announcements: second pass, to the gateway only */
     bool is_repeat;         /* announcements: a quick repeat of the last one */
+    uint8_t retries;        /* probes: failed attempts to send the next batch */
     uint16_t next;          /* index among the VIP's addresses */
     uint16_t end;           /* index after the last address; 0: all addresses */
     uint64_t not_before_ns; /* resume time after a full transmit queue */

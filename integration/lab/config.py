@@ -9,11 +9,13 @@
 SECTIONS = ("node", "vip", "check", "pool", "notify")
 # Lines that the unit and the Ansible role must both judge in the same way.
 WITHOUT_SECRET = (
-    "", 'hook = "/bin/true"', 'webhook_file = "/etc/vipgossip/chat.url"',
+    "", '# webhook = "https://ntfy.sh/YOUR-TOPIC"', "# For a webhook, see https://ntfy.sh/docs",
+    'hook = "/bin/true"', 'webhook_file = "/etc/vipgossip/chat.url"',
     'check a { exec = {"/bin/true"} }', 'check a { http = "http://127.0.0.1:8080"  weight = -1 }',
     'check a { http = "http://127.0.0.1:8080/api/health"  weight = -1 }')
 WITH_SECRET = (
     'webhook = "http://127.0.0.1:1/topic"', 'webhook_proxy = "http://me:word@127.0.0.1:1"',
+    '# webhook = "http://127.0.0.1:1/topic"',
     'hook = {"/bin/true", "word"}', 'check a { exec = {"/bin/true", "-pword"} }',
     'vip b { address = "10.77.0.101"  notify master { exec = {"/bin/true", "word"} } }',
     *(f"check a {{ {keys}  weight = -1 }}" for keys in (

@@ -142,16 +142,20 @@ def test_other_users_can_read_only_a_configuration_without_a_secret(make_machine
                         f"/etc/vipgossip/{name}").returncode == 0
 
     one.write("vipgossip.conf", f"{plain}{config.WITH_SECRET[0]}\n", 0o644)
-    for name in ("chat.url", "token"):
-        one.write(name, "http://127.0.0.1:1/topic\n", 0o644)
+    one.write("chat.url", "http://127.0.0.1:1/topic\n", 0o644)
+    one.write("token", "for root's own job\n", 0o600)
     one.boot()
-    assert not any(map(is_public, ("vipgossip.conf", "chat.url", "token")))
+    assert not is_public("vipgossip.conf")
+    assert (one.root / "etc/vipgossip/token").stat().st_mode & 0o777 == 0o600
     invalid = 'webhok = "http://127.0.0.1:1/topic"'
     for line in (*config.WITHOUT_SECRET, *config.WITH_SECRET, invalid):
         one.write("vipgossip.conf", f"{plain}{line}\n", 0o644)
         assert (reload(one)[0] == 0) == (line != invalid), line
         assert is_public("vipgossip.conf") == (line in config.WITHOUT_SECRET), line
     one.write("vipgossip.conf", plain, 0o600)  # as import leaves it; the group is vipgossip by now
+    assert reload(one)[0] == 0 and not is_public("vipgossip.conf")
+    one.write("vipgossip.conf", plain, 0o600)
+    one.run("1234:1234", "/etc/vipgossip/vipgossip.conf", program="chown")  # a user's import
     assert reload(one)[0] == 0 and not is_public("vipgossip.conf")
 
 

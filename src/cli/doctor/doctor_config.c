@@ -25,7 +25,8 @@ static bool is_made_readable(const char *path, const struct stat *status)
 {
     return strcmp(path, "/etc/vipgossip/cluster.key") == 0 ||
            strcmp(path, "/etc/vipgossip/node.key") == 0 ||
-           (strcmp(path, CONF_FILE_DEFAULT) == 0 && status->st_gid == 0);
+           (strcmp(path, CONF_FILE_DEFAULT) == 0 &&
+            (status->st_gid == 0 || (status->st_mode & S_IRGRP) == 0));
 }
 
 /* Checks that the unit's user can read the file; the doctor itself usually runs as root. */

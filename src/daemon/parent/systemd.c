@@ -10,6 +10,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <grp.h>
 #include <pwd.h>
 #include <stdbool.h>
@@ -115,8 +116,8 @@ int groups_join(const struct conf *conf)
     return result;
 }
 
-/* Tells whether a file's permissions need a change. `group` is that of the unit's user. */
-typedef bool mode_test(const struct stat *status, gid_t group);
+/* Tells whether a file's permissions need a change. */
+typedef bool mode_test(const struct stat *status);
 
 /* If the test says so, makes a file readable only by its owner and by the unit's user. */
 static bool give_to_group(const char *path, mode_test *needs_change)
@@ -127,7 +128,7 @@ static bool give_to_group(const char *path, mode_test *needs_change)
     bool ret = false;
 
     if (user != NULL && fd >= 0 && fstat(fd, &status) == 0 && S_ISREG(status.st_mode) &&
-        needs_change(&status, user->pw_gid)) {
+        needs_change(&status)) {
         ret = fchown(fd, (uid_t)-1, user->pw_gid) == 0 &&
               fchmod(fd, (status.st_mode & S_IRWXU) | S_IRGRP) == 0;
         if (!ret)
@@ -139,22 +140,19 @@ static bool give_to_group(const char *path, mode_test *needs_change)
     return ret;
 }
 
-static bool is_public(const struct stat *status, gid_t group)
+static bool is_public(const struct stat *status)
 {
-    (void)group;
     return (status->st_mode & S_IROTH) != 0;
 }
 
-static bool is_root_only(const struct stat *status, gid_t group)
+static bool is_private(const struct stat *status)
 {
-    const bool is_hidden_from_group = status->st_gid == group && (status->st_mode & S_IRGRP) == 0;
-
-    return !is_public(status, group) && (status->st_gid == 0 || is_hidden_from_group);
+    return !is_public(status) && (status->st_gid == 0 || (status->st_mode & S_IRGRP) == 0);
 }
 
 void groups_grant_read(const char *path)
 {
-    if (give_to_group(path, is_root_only))
+    if (give_to_group(path, is_private))
         log_notice("made %s readable by user " PRIVILEGE_USER, path);
 }
 
@@ -185,8 +183,25 @@ static bool may_have_secret(const struct conf *conf)
     return ret;
 }
 
+/* A webhook that is commented out still works for whoever reads it. The example's URL does not. */
+static bool has_webhook_text(const char *path)
+{
+    FILE *file = fopen(path, "re");
+    char line[4096];
+    bool ret = false;
+
+    if (file == NULL)
+        return false;
+    while (!ret && fgets(line, sizeof(line), file) != NULL)
+        ret = fnmatch("*webhook*([ \t])=*://*", line, FNM_EXTMATCH) == 0 &&
+              strstr(line, "YOUR-TOPIC") == NULL;
+    (void)fclose(file);
+    return ret;
+}
+
 void groups_hide_secrets(const char *path, const struct conf *conf)
 {
-    if ((conf == NULL || may_have_secret(conf)) && give_to_group(path, is_public))
+    if ((conf == NULL || may_have_secret(conf) || has_webhook_text(path)) &&
+        give_to_group(path, is_public))
         log_notice("%s may contain a password, so other users can no longer read it", path);
 }

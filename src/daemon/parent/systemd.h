@@ -18,8 +18,8 @@ uint64_t notify_watchdog_ns(void);
  * Returns 0, or logs the reason and returns -1. */
 int groups_join(const struct conf *conf);
 
-/* Lets the group of the unit's user read a configuration file that only root can read, for example
- * because of a strict umask. A file that belongs to another group is left alone. */
+/* Lets the group of the unit's user read a configuration file that only its owner or root can
+ * read, as import or a strict umask leaves it. A file that another group reads is left alone. */
 void groups_grant_read(const char *path);
 
 /* Hides a configuration file from other users if it may contain a password or a token. `conf` is

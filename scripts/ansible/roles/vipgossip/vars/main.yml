@@ -34,7 +34,7 @@ __vipgossip_votes: "{{ __vipgossip_sections | selectattr('mode', 'defined')
 # Matches a configuration that may have a password, as `vipgossipd --groups` judges it: one with
 # a webhook, a header, a program's argument, or a check's URL beyond a path of plain words.
 __vipgossip_secret_form: >-
-  (?x) \b(webhook|webhook_proxy|header)\s*= | \b(hook|exec)\s*=\s*\{[^}]*,
+  (?x) \b(webhook|webhook_proxy|header)\s*=(?!.*YOUR-TOPIC) | \b(hook|exec)\s*=\s*\{[^}]*,
   | \bhttp\s*=\s*(?P<quote>["']?)\w+://(?![^/?\#@\s]*?[a-z/._-]*(?P=quote)(\s|$))
 __vipgossip_key_form: "^[A-Za-z0-9+/]{43}=$"
 # The key in the file __vipgossip_path. There is no file with a key from a vault, and check mode

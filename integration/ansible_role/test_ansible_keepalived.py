@@ -528,7 +528,7 @@ def test_the_startup_delay_is_carried_over_and_kept_until_the_inventory_has_one(
     result = pair.play("deploy")
     assert (result.code, result.changed()) == (0, {}), result.text
     result = pair.play("deploy", inventory=pair.vary(vipgossip_startup_delay="0s"))
-    assert result.code == 0 and delays() == [['"0s"']] * 2, result.text
+    assert result.code == 0 and delays() == [[], []], result.text
 
 
 def test_a_keepalived_for_other_addresses_is_not_refused(pair):

@@ -274,3 +274,25 @@ def test_prepare_refuses_a_check_that_only_stops_keepalived(make_hosts, command)
     hosts.migrate()
     hosts.master.shell("systemctl stop nginx")
     hosts.wait_served("n2")
+
+
+@pytest.mark.parametrize("weight,is_enough", ((-2, False), (-100, True)))
+def test_a_check_that_stops_keepalived_needs_a_weight_that_moves_the_vip(make_hosts, weight,
+                                                                         is_enough):
+    hosts = make_hosts()
+    hosts.put("/etc/keepalived/check",
+              "#!/bin/sh\npidof nginx || { systemctl stop keepalived; exit 1; }\n", 0o755)
+    hosts.start(command=START)
+    for host in hosts.all:
+        text = host.path(CONF).read_text().replace("interface", "track_script {\nweb\n}\ninterface")
+        host.put(CONF, f'vrrp_script web {{\nscript /etc/keepalived/check\nweight {weight}\n}}\n'
+                 + text)
+        import_advice.convert(host)
+        host.shell(PREPARE)
+    if not is_enough:
+        assert "delete the check's weight" in hosts.master.shell("vipgossip migrate finish", (1,))
+        assert hosts.master.runs("keepalived")
+        hosts.each(f"sed -i '/^ *weight =/d' {RESULT} && systemctl reload vipgossipd")
+    hosts.each("vipgossip migrate finish")
+    hosts.master.shell("systemctl stop nginx")
+    hosts.wait_served("n2")

@@ -2,7 +2,7 @@
 /*
  * After the migration, a command that stops keepalived does nothing, so such a check would never
  * move the VIP. Import warns of every mention of keepalived. A refusal must be surer than that, so
- * this module follows the script from the command to its end, and accepts it in any doubt.
+ * this module looks for a plain stop after which nothing fails or drains.
  */
 #include "import/stopper.h"
 
@@ -17,35 +17,47 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SCRIPT_BYTES ((size_t)64 * 1024)
-#define STOPS_MAX    16 /* examined in each script */
-#define CALLS_MAX    32 /* scripts read for one check, which also ends a recursion */
+#define SCRIPT_BYTES  ((size_t)64 * 1024)
+#define FUNCTIONS_MAX 32
+#define CALLS_MAX     128 /* scripts and functions read for one check, which also ends a recursion */
 
 #define WRAPPERS "sudo exec nohup env timeout command sh bash source . "
 #define MANAGERS "systemctl service rc-service invoke-rc.d supervisorctl monit docker podman "
 #define NAMES    "keepalived keepalived.service snap.keepalived.daemon "
 /* The options with which kill and its relatives still end the process. */
 #define ENDING_OPTIONS "-9 -15 -KILL -TERM -SIGKILL -SIGTERM -f -q -v -w -x "
-/* Commands whose status says nothing about the service. */
-#define SUCCEEDING "echo printf logger date sleep true : mail mailx wall touch rm "
+/* Commands that may test the service again. */
+#define TESTS "pidof pgrep ps grep nc test [ [[ "
 
-/* What a command does to keepalived, and so how it ends once keepalived is gone. */
 enum effect {
     EFFECT_NONE,
-    EFFECT_STOP, /* succeeds */
-    EFFECT_KILL, /* fails, because it finds no process */
+    EFFECT_STOP, /* stops keepalived, and succeeds once that is gone */
+    EFFECT_KILL, /* stops keepalived, and fails once that is gone */
+    EFFECT_TEST, /* may fail */
 };
 
 struct search {
-    bool has_weight;
+    bool is_failure_enough;
     unsigned calls;
+    unsigned drains; /* seen so far, in any script */
+};
+
+struct function {
+    char name[SHELL_WORD_BYTES];
+    struct shell body;
 };
 
 struct script {
     struct search *search;
     const char *text;
-    int function_depth;                       /* of the blocks around the stop; 0: in no function */
-    char stopping_function[SHELL_WORD_BYTES]; /* a call of it counts as a stop */
+    struct function functions[FUNCTIONS_MAX];
+    unsigned function_count;
+    int depth;        /* of the blocks and calls around the current command */
+    enum effect last; /* of the previous command */
+    bool has_drained; /* in the current block */
+    int stop_line;    /* of a stop after which nothing has failed or drained yet, or 0 */
+    int stop_depth;   /* the least depth since that stop */
+    bool is_over;     /* the script has exited after that stop */
 };
 
 static int find_line_in_file(struct search *search, const char *path);
@@ -124,148 +136,137 @@ static bool stops_keepalived(const struct shell_command *command)
             (has_word(command, "disable mask ") && has_word(command, "--now ")));
 }
 
-static enum effect find_effect(const struct script *script, const struct shell_command *command)
+static enum effect find_effect(struct search *search, const struct shell_command *command)
 {
     const char *program = find_program(command);
     const char *name = value_base_name(program);
 
-    if (value_is_in("kill killall pkill ps pgrep pidof ", name))
-        return kills_keepalived(command) ? EFFECT_KILL : EFFECT_NONE;
-    if (value_is_in(MANAGERS "keepalived ", name) || name[0] == '$')
-        return stops_keepalived(command) ? EFFECT_STOP : EFFECT_NONE;
-    if (name[0] != '\0' && strcmp(name, script->stopping_function) == 0)
+    if (value_is_in("kill killall pkill ps pgrep pidof ", name) && kills_keepalived(command))
+        return EFFECT_KILL;
+    if ((value_is_in(MANAGERS "keepalived ", name) || name[0] == '$') && stops_keepalived(command))
         return EFFECT_STOP;
-    return program[0] == '/' && find_line_in_file(script->search, program) != 0 ? EFFECT_STOP
-                                                                                : EFFECT_NONE;
+    if (program[0] == '/' && find_line_in_file(search, program) != 0)
+        return EFFECT_STOP;
+    return value_is_in(TESTS, name) || has_word(command, "is-active -0 ") ? EFFECT_TEST
+                                                                          : EFFECT_NONE;
 }
 
-/* Returns true for a drain, and for a function or another script, which may exit or drain. */
-static bool may_fail_over(const struct script *script, const struct shell_command *command)
+/* One script may serve as check and as notify script, and choose by its arguments. */
+static bool chooses_by_argument(const struct shell_command *command, const char *text)
 {
-    const char *program = find_program(command);
-    struct shell shell = {.at = script->text};
-    struct shell_command one;
-
-    if (value_is_in(SUCCEEDING, value_base_name(program)) || strchr(program, '=') != NULL)
-        return false;
-    if (has_word(command, "drain "))
-        return true;
-    if (strpbrk(program, "/$") != NULL)
-        return fnmatch("@(?(/usr)/?(s)bin|/etc/init.d)/*", program, FNM_EXTMATCH) != 0;
-    while (shell_read_command(&shell, &one))
-        if (find_definition(&one) != NULL && strcmp(find_definition(&one), program) == 0)
-            return true;
-    return false;
-}
-
-/* --- the path from a stop to the end --- */
-
-struct path {
-    struct shell shell;
-    int depth;       /* of the blocks that have begun since the stop */
-    int left;        /* how many of the blocks around the stop have ended */
-    bool is_success; /* the status so far is plainly 0 */
-    bool is_over;
-};
-
-static void follow_exit(struct path *path, const struct shell_command *command)
-{
-    const char *status = command->count > 1 ? command->words[1] : "$?";
-    const bool is_certain = path->depth == 0 && command->link == '\0';
-
-    if (path->depth == 0 && command->link == '|' && path->is_success)
-        return;
-    path->is_over = is_certain || !value_is_in("0 $? ", status);
-    if (path->is_over && strcmp(status, "$?") != 0)
-        path->is_success = strcmp(status, "0") == 0;
-}
-
-static void follow(const struct script *script, struct path *path,
-                   const struct shell_command *command)
-{
-    const char *name = value_base_name(find_program(command));
-    const int step = find_step(command);
-
-    if (path->depth == 0 && (step < 0 || value_is_in("else elif ;; ", name))) {
-        if (step == 0)
-            skip_block(&path->shell);
-        path->is_over = ++path->left == script->function_depth;
-    } else if (step != 0 || value_is_in("then else elif while until ! ( ) ;; ", name)) {
-        path->depth += step;
-    } else if (value_is_in("exit return ", name)) {
-        follow_exit(path, command);
-    } else if (find_effect(script, command) != EFFECT_NONE) {
-        if (path->depth > 0) { /* an exit in that block belongs to the other stop */
-            skip_block(&path->shell);
-            path->depth--;
-            path->is_success = true;
-        }
-    } else {
-        path->is_over = may_fail_over(script, command);
-        path->is_success = !path->is_over &&
-                           (value_is_in(SUCCEEDING, name) || has_word(command, "stop ")) &&
-                           (path->is_success || (path->depth == 0 && command->link != '&'));
-    }
-}
-
-/* With a weight, the failure of a kill, which nobody has planned, need not move the VIP. */
-static bool ends_with_success(const struct script *script, struct shell shell, enum effect stop)
-{
-    struct path path = {shell, .is_success = stop == EFFECT_STOP || script->search->has_weight};
-    struct shell_command command;
-
-    if (!path.is_success &&
-        (strstr(script->text, "set -e") != NULL || strstr(script->text, "sh -e") != NULL))
-        return false;
-    while (!path.is_over && shell_read_command(&path.shell, &command))
-        follow(script, &path, &command);
-    return path.is_success;
+    if (strcmp(command->words[0], "case") == 0)
+        return strstr(text, "$1") != NULL || strstr(text, "${1") != NULL ||
+               strstr(text, "$3") != NULL;
+    return has_word(command, "$1 $3 ") && has_word(command, "= == ");
 }
 
 /* --- scripts --- */
 
-/* One script may serve as check and as notify script, and choose by its arguments. */
-static bool chooses_by_argument(const struct script *script, const struct shell_command *command)
+static void define(struct script *script, struct shell *shell, const struct shell_command *command)
 {
-    if (strcmp(command->words[0], "case") == 0)
-        return strstr(script->text, "$1") != NULL || strstr(script->text, "${1") != NULL ||
-               strstr(script->text, "$3") != NULL;
-    return has_word(command, "$1 $3 ") && has_word(command, "= == ");
+    struct shell_command brace;
+
+    if (!has_word(command, "{ "))
+        (void)shell_read_command(shell, &brace);
+    if (script->function_count < FUNCTIONS_MAX) {
+        struct function *one = &script->functions[script->function_count++];
+
+        memcpy(one->name, find_definition(command), sizeof(one->name));
+        one->body = *shell;
+    }
+    skip_block(shell);
+}
+
+static const struct function *find_function(const struct script *script, const char *name)
+{
+    for (unsigned i = 0; i < script->function_count; i++)
+        if (strcmp(script->functions[i].name, name) == 0)
+            return &script->functions[i];
+    return NULL;
+}
+
+static void read_exit(struct script *script, const struct shell_command *command)
+{
+    const char *status = command->count > 1 ? command->words[1] : "$?";
+    const bool fails = strcmp(status, "$?") == 0
+                           ? script->last == EFFECT_KILL || script->last == EFFECT_TEST
+                           : strcmp(status, "0") != 0;
+
+    if (command->link == '|' && script->last == EFFECT_STOP)
+        return;
+    if (fails && script->search->is_failure_enough)
+        script->stop_line = 0;
+    script->is_over = script->stop_line != 0 && script->depth == script->stop_depth &&
+                      command->link == '\0' && strcmp(command->words[0], "exit") == 0;
+}
+
+/* Returns false if the rest of the block does not follow from the stop. */
+static bool read_program(struct script *script, const struct shell_command *command)
+{
+    struct search *search = script->search;
+    const unsigned drains = search->drains;
+
+    script->last = find_effect(search, command);
+    search->drains += has_word(command, "drain ") ? 1 : 0;
+    script->has_drained |= search->drains != drains;
+    const bool fails = strcmp(value_base_name(command->words[0]), "false") == 0 ||
+                       (script->last == EFFECT_KILL && (strstr(script->text, "set -e") != NULL ||
+                                                        strstr(script->text, "sh -e") != NULL));
+
+    if (script->has_drained || (fails && search->is_failure_enough)) {
+        script->stop_line = 0;
+    } else if (script->last == EFFECT_STOP || script->last == EFFECT_KILL) {
+        if (script->stop_line != 0) /* an exit in a deeper block belongs to this other stop */
+            return script->depth == script->stop_depth;
+        script->stop_line = command->line;
+        script->stop_depth = script->depth;
+    }
+    return true;
+}
+
+/* Reads the script or a function. The body of a function counts where the function is called. */
+static void read_body(struct script *script, struct shell shell)
+{
+    const int outside = script->depth++;
+    struct shell_command command;
+
+    while (!script->is_over && script->depth > outside && shell_read_command(&shell, &command)) {
+        const struct function *function = find_function(script, command.words[0]);
+        const int step = find_definition(&command) == NULL ? find_step(&command) : 0;
+        bool follows = true;
+
+        script->depth += step;
+        if (find_definition(&command) != NULL)
+            define(script, &shell, &command);
+        else if (script->stop_line == 0 && chooses_by_argument(&command, script->text))
+            follows = false;
+        else if (value_is_in("else elif ;; ", command.words[0]))
+            follows = script->stop_line == 0 || script->depth > script->stop_depth;
+        else if (value_is_in("exit return ", command.words[0]))
+            read_exit(script, &command);
+        else if (function != NULL && script->search->calls++ < CALLS_MAX)
+            read_body(script, function->body);
+        else if (step == 0 && !value_is_in("then ( ) ", command.words[0]))
+            follows = read_program(script, &command);
+        if (!follows) {
+            skip_block(&shell);
+            script->depth--;
+        }
+        script->has_drained &= step >= 0 || script->depth == outside;
+        if (script->depth < script->stop_depth)
+            script->stop_depth = script->depth;
+    }
+    script->depth = outside;
 }
 
 static int find_line(struct search *search, const char *text)
 {
     struct script script = {.search = search, .text = text};
-    struct shell shell = {.at = text, .line = 1};
-    struct shell_command command;
-    char function[SHELL_WORD_BYTES] = ""; /* the one that is being defined */
-    int depth = 0;
-    bool has_drained = false; /* in the current block */
 
-    for (unsigned stops = 0; stops < STOPS_MAX && shell_read_command(&shell, &command);) {
-        depth += find_step(&command);
-        if (chooses_by_argument(&script, &command)) {
-            skip_block(&shell);
-            depth--;
-        }
-        if (find_definition(&command) != NULL) {
-            memcpy(function, find_definition(&command), sizeof(function));
-            continue;
-        }
-        if (depth <= 0)
-            function[0] = '\0';
-        has_drained = has_word(&command, "drain ") || (has_drained && find_step(&command) >= 0);
-        const enum effect effect = has_drained ? EFFECT_NONE : find_effect(&script, &command);
-
-        stops += effect != EFFECT_NONE ? 1 : 0;
-        script.function_depth = function[0] != '\0' ? depth : 0;
-        if (effect == EFFECT_NONE || !ends_with_success(&script, shell, effect))
-            continue;
-        if (function[0] == '\0')
-            return command.line;
-        memcpy(script.stopping_function, function, sizeof(function));
-    }
-    return 0;
+    read_body(&script, (struct shell){.at = text, .line = 1});
+    if (!script.is_over)
+        read_exit(&script, &(struct shell_command){.words = {"exit"}, .count = 1});
+    return script.stop_line;
 }
 
 static int find_line_in_file(struct search *search, const char *path)
@@ -280,22 +281,23 @@ static int find_line_in_file(struct search *search, const char *path)
     return ret;
 }
 
-int stopper_find_line(const char *script, bool has_weight)
+int stopper_find_line(const char *script, bool is_failure_enough)
 {
-    return find_line(&(struct search){.has_weight = has_weight}, script);
+    return find_line(&(struct search){.is_failure_enough = is_failure_enough}, script);
 }
 
 /* --- checks --- */
 
 struct finding {
-    bool has_weight;
+    bool is_failure_enough;
     char place[CONF_PATH_MAX + 16];
 };
 
 static bool examine_file(void *arg, const struct executed_file *file)
 {
     struct finding *finding = arg;
-    const int line = find_line_in_file(&(struct search){finding->has_weight, 0}, file->path);
+    const int line =
+        find_line_in_file(&(struct search){finding->is_failure_enough, 0, 0}, file->path);
 
     if (line != 0)
         (void)snprintf(finding->place, sizeof(finding->place), "%s:%d", file->path, line);
@@ -312,9 +314,20 @@ static const char *find_inline_code(const char *const *words)
     return NULL;
 }
 
-static bool accept_check(const struct conf *conf, const struct conf_check *check, FILE *err)
+static bool is_weight_enough(const struct conf *conf, const struct conf_check *check,
+                             const int *leads)
 {
-    struct finding finding = {.has_weight = check->weight != 0};
+    for (unsigned i = 0; i < conf->vip_count && check->weight != 0; i++)
+        if ((check->vips == 0 || (check->vips >> i & 1) != 0) &&
+            (!conf->vips[i].preempt || leads[i] + check->weight >= 0))
+            return false;
+    return true;
+}
+
+static bool accept_check(const struct conf *conf, const struct conf_check *check, const int *leads,
+                         FILE *err)
+{
+    struct finding finding = {.is_failure_enough = is_weight_enough(conf, check, leads)};
     const char *words[CONF_ARGUMENTS_MAX + 1] = {NULL};
 
     for (unsigned i = 0; i < check->target.count; i++)
@@ -323,26 +336,28 @@ static bool accept_check(const struct conf *conf, const struct conf_check *check
 
     if (code == NULL)
         (void)executed_visit_possible(words, examine_file, &finding);
-    else if (stopper_find_line(code, finding.has_weight) != 0)
+    else if (stopper_find_line(code, finding.is_failure_enough) != 0)
         (void)snprintf(finding.place, sizeof(finding.place), "its command in " CONF_FILE_DEFAULT);
     return finding.place[0] == '\0' ||
            CLI_FAIL(false, err,
-                    "check %s: %s stops keepalived, and does not fail afterwards. After the "
+                    "check %s: %s stops keepalived, and %s. After the "
                     "migration, the VIP would stay on a host whose service is dead.\n"
-                    "Add 'exit 1' after that command, as in: "
+                    "Make sure that 'exit 1' follows that command, as in: "
                     "{ systemctl stop keepalived; exit 1; }%s",
                     check->name, finding.place,
-                    finding.has_weight ? "\nAlso delete the check's weight from " CONF_FILE_DEFAULT
-                                         "."
+                    finding.is_failure_enough ? "does not fail afterwards"
+                                              : "the check's weight does not move the VIP",
+                    check->weight != 0 ? "\nAlso delete the check's weight from " CONF_FILE_DEFAULT
+                                         ". If vipgossipd runs, reload it."
                                        : "");
 }
 
-bool stopper_accept_checks(const struct conf *conf, FILE *err)
+bool stopper_accept_checks(const struct conf *conf, const int leads[static VIPS_MAX], FILE *err)
 {
     bool ret = true;
 
     for (unsigned i = 0; i < conf->check_count; i++)
         if (conf->checks[i].kind == CONF_CHECK_EXEC)
-            ret &= accept_check(conf, &conf->checks[i], err);
+            ret &= accept_check(conf, &conf->checks[i], leads, err);
     return ret;
 }

@@ -20,7 +20,7 @@ static bool begins(const struct shell *shell, const char *text)
     return strncmp(shell->at, text, strlen(text)) == 0;
 }
 
-/* Reads a word. Quotes, command substitutions and redirections such as 2>&1 do not end it. */
+/* Reads a word. Nothing ends it within quotes or a command substitution. */
 static void read_word(struct shell *shell, char ret[static SHELL_WORD_BYTES])
 {
     size_t length = 0;
@@ -29,9 +29,8 @@ static void read_word(struct shell *shell, char ret[static SHELL_WORD_BYTES])
     char last = '\0';
 
     while (*shell->at != '\0' &&
-           (quote != '\0' || depth > 0 || strchr(BLANKS "\n;&|()", *shell->at) == NULL ||
-            (*shell->at == '(' && last == '$') || (*shell->at == '&' && last == '>') ||
-            begins(shell, "&>"))) {
+           (quote != '\0' || depth > 0 || strchr(BLANKS "\n;&|()<>", *shell->at) == NULL ||
+            (*shell->at == '(' && last == '$'))) {
         last = take(shell);
         if (last == quote || (quote == '\0' && strchr("\"'`", last) != NULL)) {
             quote = (char)(last == quote ? '\0' : last);
@@ -61,11 +60,28 @@ static void skip_document(struct shell *shell)
     }
 }
 
+/* Skips a redirection such as 2>&1, if there is one. Notes the word that ends a here document. */
+static bool skip_redirection(struct shell *shell)
+{
+    const char *sign = shell->at + (begins(shell, "&>") ? 1 : strspn(shell->at, "0123456789"));
+    char target[SHELL_WORD_BYTES];
+
+    if (*sign != '<' && *sign != '>')
+        return false;
+    shell->at = sign + strspn(sign, "<>&-" BLANKS);
+    read_word(shell, target);
+    if (strspn(sign, "<") == 2)
+        (void)snprintf(shell->document_end, sizeof(shell->document_end), "%.63s", target);
+    return true;
+}
+
 /* Skips what separates the words of a command, which includes the bar of a pipeline. */
 static void skip_blanks(struct shell *shell)
 {
     for (;;) {
         shell->at += strspn(shell->at, BLANKS);
+        if (skip_redirection(shell))
+            continue;
         if (begins(shell, "\\\n") || begins(shell, "|\n"))
             shell->at++;
         else if (*shell->at != '|' || begins(shell, "||"))
@@ -94,15 +110,7 @@ static char skip_separators(struct shell *shell)
 
 static bool is_at_word(const struct shell *shell)
 {
-    return strchr("\n;&|()", *shell->at) == NULL || begins(shell, "&>");
-}
-
-/* Notes the word that ends a here document, which may stand apart from its <<. */
-static void note_document(struct shell *shell, const char *previous, const char *word)
-{
-    if (value_is_in("<< <<- ", previous) || (strncmp(word, "<<", 2) == 0 && word[2] != '<'))
-        (void)snprintf(shell->document_end, sizeof(shell->document_end), "%.63s",
-                       word + strspn(word, "<-"));
+    return strchr("\n;&|()", *shell->at) == NULL;
 }
 
 bool shell_read_command(struct shell *shell, struct shell_command *ret)
@@ -125,7 +133,6 @@ bool shell_read_command(struct shell *shell, struct shell_command *ret)
     for (skip_blanks(shell); is_at_word(shell); skip_blanks(shell)) {
         ret->count += ret->count < SHELL_WORDS_MAX ? 1 : 0;
         read_word(shell, ret->words[ret->count - 1]);
-        note_document(shell, ret->words[ret->count - 2], ret->words[ret->count - 1]);
     }
     ret->is_function = begins(shell, "()");
     shell->at += ret->is_function ? 2 : 0;

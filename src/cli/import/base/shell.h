@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* shell: splits a shell script into commands. Nothing is expanded, and a pipeline is one command.
- */
+/* shell: splits a shell script into commands. Nothing is expanded, redirections are left out, and
+ * a pipeline is one command. */
 #pragma once
 
 #include <stdbool.h>

@@ -16,7 +16,7 @@
 static void assert_each(const char *const *scripts, size_t count, bool is_found)
 {
     for (size_t i = 0; i < count; i++)
-        if ((stopper_find_line(scripts[i], false) != 0) != is_found)
+        if ((stopper_find_line(scripts[i], true) != 0) != is_found)
             fail_msg("%s", scripts[i]);
 }
 
@@ -38,6 +38,16 @@ static void test_a_stop_that_ends_in_success_is_found(void **state)
         DEAD STOP "; else test -e /run/off && exit 1; fi",
         DEAD STOP "; systemctl stop nginx; NOW=$(date); logger $NOW; fi",
         DEAD STOP "; /usr/bin/curl -d down alerts; fi; exit 0",
+        "log() { echo \"$1\"; }\n" DEAD STOP "; log stopped; fi; exit 0",
+        DEAD STOP "; curl -d down alerts; fi",
+        DEAD STOP "; T=$(date); fi",
+        DEAD STOP "; /opt/alert; fi; exit 0",
+        DEAD STOP "; exit $?; fi",
+        "for i in 1 2; do " DEAD STOP "; break; fi; done",
+        "pidof nginx || " STOP ">/dev/null",
+        "pidof nginx || systemctl kill keepalived > /dev/null 2>&1",
+        "main() { " DEAD STOP "; return 0; fi; }\nmain \"$@\"",
+        "again() { again; }\nagain\n" STOP,
         DEAD "killall keepalived; fi; exit 0",
         DEAD "pkill -9 keepalived; logger down; fi",
         DEAD "kill $(cat /run/keepalived.pid); sleep 1; fi",
@@ -55,7 +65,7 @@ static void test_a_stop_that_ends_in_success_is_found(void **state)
 
     (void)state;
     assert_each(scripts, ARRAY_SIZE(scripts), true);
-    assert_int_equal(stopper_find_line("#!/bin/sh\n\n" DEAD "\n" STOP "\nfi\n", false), 4);
+    assert_int_equal(stopper_find_line("#!/bin/sh\n\n" DEAD "\n" STOP "\nfi\n", true), 4);
 }
 
 static void test_a_script_that_may_fail_or_drain_afterwards_is_accepted(void **state)
@@ -71,7 +81,11 @@ static void test_a_script_that_may_fail_or_drain_afterwards_is_accepted(void **s
         "pidof nginx || " STOP "\npidof nginx && exit 0\nexit 1",
         DEAD STOP "; rc=1; fi; echo done; exit $rc",
         DEAD STOP "; rc=1; fi; if [ $rc = 1 ]; then exit 1; fi; exit 0",
-        DEAD STOP "; /opt/fail-over; fi; exit 0",
+        DEAD "killall keepalived; fi",
+        "pidof nginx || { killall keepalived; } 2>/dev/null",
+        DEAD STOP "; killall keepalived; exit 1; fi",
+        "leave() { vipgossip drain; }\n" DEAD "leave; " STOP "; fi",
+        "down() { " STOP "; return 0; }\npidof nginx || { down; exit 1; }",
         "die() { exit 1; }\n" DEAD STOP "; die; fi; exit 0",
         "down() { " STOP "; }\npidof nginx || { down; exit 1; }\nexit 0",
         "down() { " STOP "; exit 1; }\npidof nginx || down\nexit 0",
@@ -108,13 +122,12 @@ static void test_what_stops_no_keepalived_is_accepted(void **state)
     assert_each(scripts, ARRAY_SIZE(scripts), false);
 }
 
-/* killall fails once keepalived is gone, but with a weight that only lowers the priority. */
-static void test_a_final_kill_is_a_failure_unless_the_check_has_a_weight(void **state)
+static void test_only_a_drain_counts_if_the_weight_is_too_small(void **state)
 {
     (void)state;
-    assert_int_equal(stopper_find_line(DEAD "killall keepalived; fi", false), 0);
-    assert_int_equal(stopper_find_line(DEAD "killall keepalived; fi", true), 1);
-    assert_int_equal(stopper_find_line(DEAD "killall keepalived; exit 1; fi", true), 0);
+    assert_int_equal(stopper_find_line(DEAD "killall keepalived; fi", false), 1);
+    assert_int_equal(stopper_find_line(DEAD STOP "; exit 1; fi", false), 1);
+    assert_int_equal(stopper_find_line(DEAD STOP "; vipgossip drain; exit 1; fi", false), 0);
 }
 
 int main(void)
@@ -123,7 +136,7 @@ int main(void)
         cmocka_unit_test(test_a_stop_that_ends_in_success_is_found),
         cmocka_unit_test(test_a_script_that_may_fail_or_drain_afterwards_is_accepted),
         cmocka_unit_test(test_what_stops_no_keepalived_is_accepted),
-        cmocka_unit_test(test_a_final_kill_is_a_failure_unless_the_check_has_a_weight),
+        cmocka_unit_test(test_only_a_drain_counts_if_the_weight_is_too_small),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

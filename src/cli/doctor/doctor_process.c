@@ -11,11 +11,13 @@
 #include "servers/running.h"
 
 #include <dirent.h>
+#include <getopt.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #define LINK_BYTES 64
+#define WORDS_MAX  16
 
 static bool read_link(const struct doctor *doctor, const char *path, char text[static LINK_BYTES])
 {
@@ -28,13 +30,24 @@ static bool read_link(const struct doctor *doctor, const char *path, char text[s
     return length > 0;
 }
 
+/* Lists the options of vipgossipd that take a value. */
 static bool find_argument(const struct doctor *doctor, long pid, char *path, size_t size)
 {
-    static const struct running_option config = {"-c", "--config"};
-    char value[DOCTOR_PATH_MAX];
+    static const struct option names[] = {
+        {"config", required_argument, NULL, 'c'}, {"node", required_argument, NULL, 'n'}, {0}};
+    char line[2 * DOCTOR_PATH_MAX] = "";
+    char *words[WORDS_MAX + 1] = {NULL};
+    const char *value = "";
+    int count = 0;
+    int letter;
 
-    if (!running_find_option(doctor->root, pid, &config, value, sizeof(value)) || value[0] != '/' ||
-        strlen(value) >= size)
+    (void)doctor_read(doctor, line, sizeof(line) - 1, "/proc/%ld/cmdline", pid);
+    for (char *word = line; *word != '\0' && count < WORDS_MAX; word += strlen(word) + 1)
+        words[count++] = word;
+    optind = 0; /* starts a new scan */
+    while (count > 0 && (letter = getopt_long(count, words, "-:c:n:", names, NULL)) != -1)
+        value = letter == 'c' ? optarg : value;
+    if (value[0] != '/' || strlen(value) >= size)
         return false;
     (void)snprintf(path, size, "%s", value);
     return true;

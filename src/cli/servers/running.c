@@ -14,9 +14,7 @@
 #include <unistd.h>
 
 #define TEXT_BYTES 256
-#define LINE_BYTES 4096
 #define KEEPALIVED "keepalived"
-#define LETTERS    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 /* --- processes --- */
 
@@ -129,62 +127,6 @@ void running_each_process(const char *root, const char *const *names, running_vi
 
     (void)snprintf(path, sizeof(path), "%s/proc", root);
     (void)proc_walk(path, visit_if_named, &search);
-}
-
-/* Returns what follows the option in "-f", "-nlf" or "-nlf/etc/a.conf", or NULL. The option may be
- * the last of several. */
-static const char *skip_cluster(const struct running_option *option, const char *word)
-{
-    const size_t letters = word[0] == '-' ? strspn(word + 1, LETTERS) : 0;
-    const char *rest = word + letters + 1;
-
-    if (letters == 0 || strchr(word, option->short_form[1]) != word + letters)
-        return NULL;
-    return *rest == '\0' || *rest == '/' ? rest : NULL;
-}
-
-/* Returns the option's value, taken from `word` or `next`; NULL for any other word. */
-static const char *option_value(const struct running_option *option, const char *word,
-                                const char *next)
-{
-    const size_t length = strlen(option->long_form);
-    const char *rest = skip_cluster(option, word);
-
-    if (rest != NULL)
-        return *rest == '\0' ? next : rest;
-    if (strcmp(word, option->long_form) == 0)
-        return next;
-    if (strncmp(word, option->long_form, length) == 0 && word[length] == '=')
-        return word + length + 1;
-    return strncmp(word, option->short_form, 2) == 0 ? word + 2 : NULL;
-}
-
-/* Reads the words of a command line. Each ends with a NUL, and one more NUL follows the last. */
-static void read_words(const char *root, long pid, char ret[static LINE_BYTES])
-{
-    char path[PATH_MAX];
-
-    memset(ret, 0, LINE_BYTES);
-    (void)snprintf(path, sizeof(path), "%s/proc/%ld/cmdline", root, pid);
-    (void)textfile_read(path, 0, ret, LINE_BYTES - 1);
-}
-
-bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,
-                         size_t size)
-{
-    char line[LINE_BYTES];
-    bool is_found = false;
-
-    read_words(root, pid, line);
-    for (const char *word = line; *word != '\0'; word += strlen(word) + 1) {
-        const char *value = option_value(option, word, word + strlen(word) + 1);
-
-        if (value != NULL && value[0] != '\0' && strlen(value) < size) {
-            (void)snprintf(ret, size, "%s", value);
-            is_found = true;
-        }
-    }
-    return is_found;
 }
 
 /* --- UDP sockets --- */

@@ -184,8 +184,10 @@ static void test_file_of_a_daemon_is_found_in_its_arguments(void **state)
 {
     struct patient *patient = *state;
     static const char found[][40] = {"vipgossipd\0-v\0-c\0/etc/a", "vipgossipd\0-c/etc/a\0-v",
-                                     "vipgossipd\0--config=/etc/a", "d\0--config\0/etc/a"};
-    static const char none[][40] = {"vipgossipd", "vipgossipd\0-c", "vipgossipd\0-c\0a", ""};
+                                     "vipgossipd\0--config=/etc/a", "d\0--config\0/etc/a",
+                                     "d\0--conf\0/etc/a"};
+    static const char none[][40] = {"vipgossipd", "vipgossipd\0-c", "vipgossipd\0-c\0a", "",
+                                    "d\0-nc\0/etc/a"};
     char path[16];
 
     for (size_t i = 0; i < sizeof(found) / sizeof(found[0]); i++) {

@@ -19,16 +19,6 @@ bool running_is_keepalived_program(const char *path);
 /* Returns true if the process is in this network namespace. */
 bool running_shares_network(const char *root, const char *pid);
 
-/* An option, such as {"-c", "--config"}. */
-struct running_option {
-    const char *short_form;
-    const char *long_form;
-};
-
-/* Copies the option's last value from a process's command line. Returns false if it has none. */
-bool running_find_option(const char *root, long pid, const struct running_option *option, char *ret,
-                         size_t size);
-
 /* A line of /proc/net/udp. */
 struct udp_socket {
     struct conf_address address;

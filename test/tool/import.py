@@ -109,7 +109,9 @@ class Files(unittest.TestCase):
                 ("include \u2018a.conf\u2019", "utf-8", "typographic quote"),
                 ("track_interface { lo weight \u201320 }", "utf-8", "typographic dash"),
                 ("notify \"/bin/logger \u2013t a\"", "utf-8", "typographic dash"),
-                ("inter\u200bface eth0", "utf-8", "U+200B"),
+                ("interface eth\u200b0", "utf-8", "U+200B"),
+                ("virtual_ipaddress { \u201c10.1.0.8\u201d }", "utf-8", "typographic quote"),
+                ("notify \u201c/opt/role a\u201d", "utf-8", "typographic quote"),
                 ("interface \u201ceth0\u201d", "cp1252", "save the file as UTF-8"),
                 ("notify \"/opt/pr\u00fcfen\"", "latin-1", "save the file as UTF-8")):
             said = self.read(PLAIN.replace("interface eth0", line).encode(encoding), 2)
@@ -117,6 +119,27 @@ class Files(unittest.TestCase):
             self.assertIn(cause, said)
         self.assertIn("KEEPALIVED_INTERFACE: \u201c is a typographic quote", self.read(
             "KEEPALIVED_VIRTUAL_IPS=10.1.0.9\nKEEPALIVED_INTERFACE=\u201ceth0\u201d".encode(), 2))
+
+    def test_a_misprint_in_text_that_is_not_converted_changes_nothing(self):
+        for old, new, encoding in (
+                ("MASTER", "MASTER // \u4e3b\u5907", "gbk"),
+                ("150", "150 \u4e3b\u5907", "gbk"),
+                ("150", "150 //\u68c0\u67e5\u201c\u5fc3\u8df3\u201d", "utf-8"),
+                ("150", "150\nauthentication {\nauth_pass gr\u00fcn\n}", "latin-1"),
+                ("vrrp_instance", "global_defs { router_id LVS\u20131 }\nvrrp_instance", "utf-8")):
+            self.assertEqual(self.read(PLAIN.replace(old, new).encode(encoding)), self.wanted, new)
+        data = PLAIN.replace("9/24", "9/24 // \u4e3b\u5907").encode("gbk")
+        self.assertIn('"10.1.0.9/24"', self.read(data, 1).decode())
+
+    def test_a_line_with_a_misprinted_keyword_is_skipped_as_keepalived_does(self):
+        for line, cause in (("no\u200bpreempt", "U+200B"), ("//\u201ca\u201d", "typographic")):
+            self.assertIn(cause.encode(), self.read(PLAIN.replace("150", f"150\n{line}").encode(), 1))
+
+    def test_more_ipv6_prefixes_than_routes_are_refused(self):
+        for count, code, expected in (64, 0, "2001:db8:64::/64"), (65, 2, "more than 64 routes"):
+            addresses = "\n".join(f"2001:db8:{i + 1}::9/64" for i in range(count))
+            self.assertIn(expected, str(self.read(PLAIN.replace("10.1.0.9/24", addresses).encode(),
+                                                  code)))
 
     def test_text_in_quotes_stays_as_it_is(self):
         text = "\u201cb\u00a0c\u201d \u2013 d\u2019\u200d"

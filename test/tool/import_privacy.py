@@ -48,11 +48,26 @@ class Privacy(unittest.TestCase):
                        'tail -n +2 main.conf >>db.conf; chmod 600 db.conf; "$0" import - <db.conf',
                        'tail -n +2 main.conf | cat db.conf - | "$0" import -'):
             with self.subTest(script):
-                self.assertEqual(self.modes(script), [0o600, 0o600])
+                self.assertEqual(self.modes(script), [0o600, 0o644])
 
     def test_an_existing_file_that_is_not_public_keeps_its_group(self):
         script = 'touch out; chmod 640 out main.conf; "$0" import main.conf'
-        self.assertEqual(self.modes(script), [0o640, 0o600])
+        self.assertEqual(self.modes(script), [0o640, 0o644])
+
+    def test_the_notes_quote_no_password(self):
+        for line in ('script /bin/mysqladmin -phunter2', 'script "/bin/mysqladmin -phunter2 \'a"',
+                     'script "PGPASSWORD=hunter2 psql"', 'script "/bin/true -phunter2 >/dev/null"',
+                     'script "/bin/sh -c \'mysql -phunter2 || pkill keepalived\'"',
+                     'script "/bin/curl -f http://me:hunter2@192.0.2.9/?hunter2"',
+                     'script "/bin/curl -f http://192.0.2.9/hunter2"',
+                     'script "/bin/mysqladmin -h 192.0.2.9 -phunter2 ping"',
+                     'auth_pass hunter2', 'PASSWORD=hunter2', '~SEQ(a) script "a -phunter2"'):
+            with self.subTest(line):
+                text = MAIN.replace("include db.conf", f"vrrp_script db {{\n{line}\n}}")
+                done = subprocess.run([TOOL, "import", "-"], input=text, text=True, timeout=60,
+                                      capture_output=True, check=False)
+                self.assertIn("vipgossip: ", done.stderr)
+                self.assertNotIn("hunter2", done.stderr)
 
 
 if __name__ == "__main__":

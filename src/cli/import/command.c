@@ -124,6 +124,9 @@ static void host_add(const struct reading *reading, const char *file, const char
     expand_read(&expand, file, text);
     if (reading->own.daemon.pid != 0)
         own_file_compare_includes(&reading->own, &expand);
+    /* A container's text has the values of variables, which were examined with their own quotes. */
+    if (!is_container)
+        keyword_refuse_misprints(plan->notes, &expand.tree.root);
     note_braces(plan, &expand.tree);
     if (plan->host_count == HOSTS_MAX)
         note_refuse(plan->notes, NULL, "the files describe more than %d hosts", HOSTS_MAX);
@@ -153,6 +156,12 @@ static void read_configuration(const struct reading *reading, const char *file, 
     if (reading->own.daemon.pid != 0 || is_local(reading, file)) {
         const char *id = reading->own.options.id;
 
+        if (reading->own.daemon.pid != 0 && !daemons_has_file(&reading->own.options, file))
+            note_add(reading->plan->notes, REVIEW_AT({file, 0}),
+                     "Converted as the file of this host's keepalived (pid %ld), with the ID %s. "
+                     "That daemon has a relative path, so only the file name matches. If this "
+                     "is another host's file, pass a copy with a different name.",
+                     reading->own.daemon.pid, id);
         host_add(reading, file, text, arena_text(unused.arena, id, strlen(id)), false);
         return;
     }

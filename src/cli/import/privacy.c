@@ -38,21 +38,16 @@ static bool is_input_public(const struct plan *plan, const struct import_file *f
     return true;
 }
 
-static void make_private(FILE *stream, FILE *err)
-{
-    struct stat status;
-
-    if (fstat(fileno(stream), &status) == 0 && S_ISREG(status.st_mode) &&
-        (status.st_mode & S_IROTH) != 0 && fchmod(fileno(stream), status.st_mode & S_IRWXU) < 0)
-        cli_error(err, "other users can read the output, and any password in it: chmod: %s",
-                  strerror(errno));
-}
-
 void privacy_protect_output(const struct plan *plan, const struct import_file *files, size_t count,
                             const struct cli_streams *streams)
 {
-    if (is_input_public(plan, files, count))
-        return;
-    make_private(streams->out, streams->err);
-    make_private(streams->err, streams->err);
+    const int fd = fileno(streams->out);
+    struct stat status;
+
+    if (!is_input_public(plan, files, count) && fstat(fd, &status) == 0 &&
+        S_ISREG(status.st_mode) && (status.st_mode & S_IROTH) != 0 &&
+        fchmod(fd, status.st_mode & S_IRWXU) < 0)
+        cli_error(streams->err,
+                  "other users can read the output, and any password in it: chmod: %s",
+                  strerror(errno));
 }

@@ -48,7 +48,7 @@ const char *source_clean(struct arena *arena, const char *bytes)
     return ret;
 }
 
-const char *source_find_misprint(struct arena *arena, const char *line)
+const char *source_find_misprint(struct arena *arena, const char *line, unsigned words)
 {
     char quote = '\0';
     size_t length;
@@ -57,6 +57,9 @@ const char *source_find_misprint(struct arena *arena, const char *line)
         char character[5] = "";
         uint32_t code;
 
+        if (quote == '\0' && at[0] == ' ' && at[1] != ' ' &&
+            (--words == 0 || strncmp(at, " //", 3) == 0))
+            break;
         length = utf8_decode(at, &code);
         if (length == 0)
             return arena_format(arena, "the byte 0x%02x is not UTF-8; save the file as UTF-8",

@@ -19,9 +19,10 @@ const char *source_read_stream(struct arena *arena, FILE *stream, const char **r
 /* Returns the bytes with Unix line endings, and with a space for each other kind of blank. */
 const char *source_clean(struct arena *arena, const char *bytes);
 
-/* Describes the first character of `line` that a word processor or another encoding has put there,
- * with the fix, or returns NULL. The line has no comment. Text in quotes may be any UTF-8. */
-const char *source_find_misprint(struct arena *arena, const char *line);
+/* Describes the first character that a word processor or another encoding has put into the first
+ * `words` words of `line`, with the fix, or returns NULL. Text in quotes may be any UTF-8. A remark
+ * that begins with // is skipped. */
+const char *source_find_misprint(struct arena *arena, const char *line, unsigned words);
 
 #define INCLUDE_FILES_MAX 256
 

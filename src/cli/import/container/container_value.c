@@ -10,6 +10,7 @@
 
 #include "common/array.h"
 
+#include <limits.h>
 #include <string.h>
 
 #define VALUE_BYTES_MAX 8192 /* so that the words fit on a line of keepalived.conf */
@@ -222,8 +223,7 @@ static bool finish(struct words *words, const char **ret)
     if (words->length > 0)
         *ret = arena_text(arena, words->text, words->length - 1);
     /* The arguments of a command may be any text. */
-    const char *misprint = source_find_misprint(
-        arena, words->is_command ? arena_text(arena, *ret, strcspn(*ret, " ")) : *ret);
+    const char *misprint = source_find_misprint(arena, *ret, words->is_command ? 1 : UINT_MAX);
 
     if (misprint != NULL)
         note_refuse(all->notes, &all->place, "%.64s: %s", words->name, misprint);

@@ -441,10 +441,9 @@ static void read_sequence(struct expand *expand, const struct place *place, cons
     struct sequence sequence;
 
     if (!sequence_begin(&sequence, &expand->definitions, arena, line)) {
-        note_add(
-            expand->notes, REVIEW_AT(*place),
-            "%.80s: skipped. Expected ~SEQ(NAME, FIRST, STEP, LAST) or ~LST(NAME, VALUE, ...).",
-            line);
+        note_add(expand->notes, REVIEW_AT(*place),
+                 "%.4s: skipped. Expected ~SEQ(NAME, FIRST, STEP, LAST) or ~LST(NAME, VALUE, ...).",
+                 line);
         return;
     }
     while (!is_refused(expand) && sequence_next(&sequence, &expand->definitions, arena))
@@ -508,15 +507,16 @@ static void read_lines(struct expand *expand, const struct place *place, const c
 
 static void read_statement(struct expand *expand, const struct place *place, const char *line)
 {
-    const char *misprint = source_find_misprint(expand->notes->arena, line);
-
-    /* Generated text has the values of variables, which were examined with their own quotes. */
-    if (misprint != NULL && !expand->has_no_lines)
-        note_refuse(expand->notes, place, "%s", misprint);
-    else if (include_pattern(line) != NULL)
-        read_include(expand, place, include_pattern(line));
-    else
+    if (include_pattern(line) == NULL) {
         tree_add_line(&expand->tree, place, line);
+        return;
+    }
+    const char *misprint = source_find_misprint(expand->notes->arena, line, 2);
+
+    if (misprint != NULL)
+        note_refuse(expand->notes, place, "%s", misprint);
+    else
+        read_include(expand, place, include_pattern(line));
 }
 
 static void read_expanded(struct expand *expand, const struct place *place, const char *line)

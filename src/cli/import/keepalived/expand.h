@@ -45,7 +45,7 @@ struct expand {
 void expand_init(struct expand *expand, struct notes *notes, const char *id);
 
 /* Parses `text`, which source_clean() returned for the file `name`. Past a limit, or at a
- * misprint, it stops and calls note_refuse(). */
+ * misprint in an include, it stops and calls note_refuse(). */
 void expand_read(struct expand *expand, const char *name, const char *text);
 
 /* Reads and parses a file, as `include` does. */

@@ -2,11 +2,13 @@
 /* How each keepalived keyword is converted. A test compares the tables with KEYWORDS.md. */
 #include "keepalived/keyword.h"
 
+#include "base/input.h"
 #include "base/note.h"
 #include "base/value.h"
 
 #include "common/array.h"
 
+#include <limits.h>
 #include <string.h>
 
 enum handling {
@@ -16,6 +18,8 @@ enum handling {
 };
 
 #define UNKNOWN_SHOWN_MAX 3 /* avoids a flood of notes if the wrong file is passed */
+/* Converted keywords of which no further word reaches the result. */
+#define VALUE_UNUSED "authentication auth_type auth_pass auth_hmac nopreempt preempt accept "
 
 struct keyword {
     const char *name;
@@ -240,6 +244,14 @@ static const struct keyword *find(const struct keyword *table, const char *name)
     return table->name != NULL ? table : NULL;
 }
 
+/* A sync group shares track_* and notify* with an instance, and users add others. */
+static const struct keyword *find_in_section(const struct keyword *table, const char *name)
+{
+    const struct keyword *ret = find(table, name);
+
+    return ret == NULL && table == group ? find(instance, name) : ret;
+}
+
 static const struct keyword *table_of(const char *section)
 {
     for (size_t i = 0; i < ARRAY_SIZE(tables); i++)
@@ -256,10 +268,12 @@ static void note_keyword(struct notes *notes, const struct statement *statement,
         .place = statement->place,
         .subject = subject,
     };
+    const char *name = tree_quote(notes->arena, statement->words[0]);
+    const char *misprint = source_find_misprint(notes->arena, name, 1);
 
     if (keyword == NULL)
-        note_add(notes, &what, "%.80s: skipped, because it is not a known keyword in this section.",
-                 statement->text);
+        note_add(notes, &what, "%.80s: skipped, because %s.", name,
+                 misprint != NULL ? misprint : "it is not a known keyword in this section");
     else if (keyword->handling != CONVERTED)
         note_add(notes, &what, "%.80s: %s", keyword->name, keyword->reason);
 }
@@ -301,11 +315,43 @@ void keyword_note(struct notes *notes, const struct statement *section, const vo
 
     for (const struct statement *one = section->child; table != NULL && one != NULL;
          one = one->next) {
-        const struct keyword *known = find(table, one->words[0]);
-        /* A sync group shares track_* and notify* with an instance, and users add others. */
-        if (known == NULL && table == group)
-            known = find(instance, one->words[0]);
+        const struct keyword *known = find_in_section(table, one->words[0]);
+
         if (!is_off(one) && (known != NULL || table != globals))
             note_keyword(notes, one, known, subject);
+    }
+}
+
+static void refuse_misprint(struct notes *notes, const struct statement *statement, unsigned words)
+{
+    const char *misprint = source_find_misprint(notes->arena, statement->text, words);
+
+    if (misprint != NULL)
+        note_refuse(notes, &statement->place, "%s", misprint);
+}
+
+/* Examines the value of a converted keyword, and the entries of its block. */
+static void refuse_in_setting(struct notes *notes, const struct statement *setting,
+                              const struct keyword *keyword)
+{
+    if (keyword == NULL || keyword->handling != CONVERTED ||
+        value_is_in(VALUE_UNUSED, keyword->name))
+        return;
+    refuse_misprint(notes, setting, 2);
+    for (const struct statement *entry = setting->child; entry != NULL; entry = entry->next)
+        if (strncmp(entry->text, "//", 2) != 0)
+            refuse_misprint(notes, entry, UINT_MAX);
+}
+
+void keyword_refuse_misprints(struct notes *notes, const struct statement *root)
+{
+    for (const struct statement *section = root->child; section != NULL; section = section->next) {
+        const struct keyword *table = table_of(section->words[0]);
+
+        if (table == NULL)
+            continue;
+        refuse_misprint(notes, section, table == globals ? 1 : 2);
+        for (const struct statement *one = section->child; one != NULL; one = one->next)
+            refuse_in_setting(notes, one, find_in_section(table, one->words[0]));
     }
 }

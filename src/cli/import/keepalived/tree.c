@@ -30,6 +30,11 @@ const char *tree_word(const struct statement *statement, unsigned index)
     return index < statement->word_count ? statement->words[index] : "";
 }
 
+const char *tree_quote(struct arena *arena, const char *text)
+{
+    return arena_text(arena, text, strcspn(text, " ="));
+}
+
 static const struct statement *section_of(const struct statement *statement)
 {
     while (statement->parent->parent != NULL)

@@ -40,3 +40,7 @@ bool tree_comes_after(const struct statement *statement, const struct statement 
 
 /* Returns word number `index`, or "" if there is none. */
 const char *tree_word(const struct statement *statement, unsigned index);
+
+/* Returns as much of a command or line as a note may quote: its first word, without any =VALUE. The
+ * rest may be a password, and standard error may be a log that others read. */
+const char *tree_quote(struct arena *arena, const char *text);

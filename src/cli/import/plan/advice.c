@@ -181,7 +181,8 @@ static void note_stop(struct plan *plan, const struct plan_script *script)
         note_add(plan->notes, &what,
                  "%.200s mentions keepalived, which no longer runs after the migration. Remove any "
                  "command that starts or looks for keepalived. Where it stops keepalived:",
-                 script->name);
+                 is_inline(&script->program) ? program_quote(plan, script->use.statement)
+                                             : script->name);
     else
         note_add(plan->notes, &what,
                  "%.80s cannot be read here. If it stops keepalived:", script->name);
@@ -227,7 +228,7 @@ static void note_slow(struct plan *plan, const struct plan_script *script, const
                      "%.200s gets BACKUP, and sleeps or starts a replication. A returning node "
                      "takes VIP %s after %s even if that has not finished, so writes can be lost. "
                      "%s",
-                     file != NULL ? file : script->use.statement->text, vip->name,
+                     file != NULL ? file : program_quote(plan, script->use.statement), vip->name,
                      value_duration(plan->arena, wait_ms), advice);
     }
 }

@@ -284,6 +284,12 @@ static void route_add(struct plan *plan, struct plan_vip *vip, const struct rout
 
     if (value_is_among(vip->routes, vip->route_count, text))
         return;
+    if (plan->route_count == CONF_ROUTES_MAX) {
+        note_refuse(plan->notes, NULL,
+                    "there are more than %d routes, counting one for each IPv6 prefix",
+                    CONF_ROUTES_MAX);
+        return;
+    }
     vip->routes[vip->route_count++] = text;
     plan->route_count++;
 }
@@ -376,7 +382,7 @@ static void note_differences(struct plan *plan, const struct plan_vip *vip, unsi
  * higher than a connected route's, so this is harmless if the host is already in that network. */
 static void add_ipv6_networks(struct plan *plan, struct plan_vip *vip)
 {
-    for (unsigned i = 0; i < vip->address_count && plan->route_count < CONF_ROUTES_MAX; i++) {
+    for (unsigned i = 0; i < vip->address_count; i++) {
         const struct plan_address *address = &vip->addresses[i];
         const struct route route = {.network = network_of(plan, address->text),
                                     .device = vip->interface};

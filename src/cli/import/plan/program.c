@@ -91,6 +91,7 @@ static void note_shell_syntax(struct plan *plan, const struct program_site *site
 {
     const struct note what = {.severity = NOTE_REVIEW, .place = site->statement->place};
     const char *path = words->all[0];
+    const char *name = tree_quote(plan->arena, path);
 
     for (unsigned i = 1; i < words->count; i++) {
         if (!is_shell_syntax(words->all[i]))
@@ -99,7 +100,7 @@ static void note_shell_syntax(struct plan *plan, const struct program_site *site
             plan->notes, &what,
             "%.80s: keepalived 2 passes '%.20s' as an argument, and so does the result. To use "
             "a shell, write exec = {\"/bin/sh\", \"-c\", \"COMMAND\"} instead.",
-            path, words->all[i]);
+            name, words->all[i]);
         break;
     }
     if (plan_is_local(plan, site->node) && path[0] != '<' &&
@@ -108,7 +109,14 @@ static void note_shell_syntax(struct plan *plan, const struct program_site *site
             plan->notes, &what,
             "%.80s is not an executable on this host. keepalived ignores such a script, but in "
             "the result it fails. Install it, or remove its section.",
-            path);
+            name);
+}
+
+const char *program_quote(struct plan *plan, const struct statement *statement)
+{
+    return arena_format(plan->arena, "%s %s in %s", statement->words[0],
+                        tree_quote(plan->arena, tree_word(statement, 1)),
+                        tree_word(statement->parent, 1));
 }
 
 const char *program_script(const struct program *program)
@@ -143,6 +151,7 @@ bool program_may_stop(const struct program *program)
 bool program_read(struct plan *plan, const struct program_site *site, struct program *ret)
 {
     const struct note what = {.severity = NOTE_REVIEW, .place = site->statement->place};
+    const char *name = program_quote(plan, site->statement);
     struct words line;
 
     if (!program_search(plan, site->statement, ret) ||
@@ -150,7 +159,7 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
         note_add(plan->notes, &what,
                  "%.80s: not converted. The command is empty or too long, or has an unclosed quote "
                  "or a control character. Put it into a script.",
-                 site->statement->text);
+                 name);
         return false;
     }
     const char *own = !site->is_check      ? words_at(&line, 2)
@@ -158,14 +167,14 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
                                            : "";
     const char *user = user_of(plan, site, own);
     if (why_not_run(&ret->words, user) != NULL) {
-        note_add(plan->notes, &what, "%.80s: not converted; %s.", site->statement->text,
+        note_add(plan->notes, &what, "%.80s: not converted; %s.", name,
                  why_not_run(&ret->words, user));
         return false;
     }
     if (site->is_check && line.count > 2)
         note_add(plan->notes, &what,
                  "%.80s: keepalived ignores arguments outside quotes, and so does the result.",
-                 site->statement->text);
+                 name);
     note_shell_syntax(plan, site, &ret->words);
     ret->exec = exec_of(plan, site, &ret->words);
     /* Even nobody gains privileges through sudo, or through ping's file capability. */
@@ -184,7 +193,8 @@ void program_note_user(struct plan *plan, const struct program *program, const s
     note_add(
         plan->notes, REVIEW_AT(*place),
         "%.80s ran as %s, and now runs without privileges%s. To keep its user, run: " SCRIPT_ENABLE,
-        program->words.all[0], program->user, program->runs_ping ? ", which ping needs" : "");
+        tree_quote(plan->arena, program->words.all[0]), program->user,
+        program->runs_ping ? ", which ping needs" : "");
 }
 
 #define NAME_BYTES "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"

@@ -35,6 +35,9 @@ bool program_search(struct plan *plan, const struct statement *statement, struct
 /* Returns the script that the command runs, directly or in a shell, or else its program. */
 const char *program_script(const struct program *program);
 
+/* Returns the keyword, the program and the section of a statement, but no argument. */
+const char *program_quote(struct plan *plan, const struct statement *statement);
+
 bool program_may_stop(const struct program *program);
 
 /* Converts a script. Returns false, after adding a note, if keepalived would not run it or it

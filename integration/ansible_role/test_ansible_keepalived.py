@@ -5,6 +5,7 @@ import contextlib
 import pathlib
 import re
 import runpy
+import socket
 import subprocess
 import threading
 import time
@@ -618,6 +619,46 @@ def test_the_file_option_counts_in_any_spelling(tmp_path, options, expected):
                           stdin=subprocess.PIPE) as process:
         wait_until(pathlib.Path(f"/proc/{process.pid}/cmdline").read_text)
         assert reader["find_file"](str(process.pid), str(tmp_path)) == expected
+
+
+@pytest.mark.parametrize("options,expected", [
+    ("", "here not-lan"), ("-i lan", "lan"), ("--config-i=wan", "not-lan")])
+def test_only_the_lines_for_keepaliveds_id_count(tmp_path, options, expected):
+    reader = runpy.run_path(str(ansible.ROLE / "files/read_keepalived.py"))
+    name = socket.gethostname().partition(".")[0]
+    (tmp_path / "a.conf").write_text(f"@{name} here\n@lan lan\n@^lan not-lan\n@other other\n")
+    with subprocess.Popen(["/bin/sh", "-c", "read line", "-f/a.conf", *options.split()],
+                          stdin=subprocess.PIPE) as process:
+        wait_until(pathlib.Path(f"/proc/{process.pid}/cmdline").read_text)
+        lines = reader["read_configuration"](str(process.pid), str(tmp_path))
+    assert [word for _, words in lines for word in words] == expected.split()
+
+
+def test_the_playbook_stops_if_a_keepalived_outside_the_unit_reads_another_file(pair):
+    start_keepalived(pair)
+    host = pair.hosts["n2"]
+    # As a unit does that starts a container.
+    own = host.path("etc/systemd/system/keepalived.service.d/own.conf")
+    own.write_text("[Service]\nType=simple\nExecStart=\nExecStart=/bin/sleep infinity\n")
+    try:
+        shell(host, f"""cp {ETC} /etc/own.conf
+            systemctl daemon-reload; systemctl restart keepalived
+            systemd-run -u outside -p Type=notify keepalived -nf /etc/own.conf""")
+        result = pair.play("from-keepalived", "--check")
+        assert result.code != 0 and f"but {ETC} exists too" in result.text, result.text
+    finally:
+        own.unlink()
+        shell(host, "systemctl stop outside; systemctl daemon-reload")
+
+
+def test_forcing_the_playbook_does_not_replace_the_key_of_a_running_node(pair):
+    start_keepalived(pair)
+    assert pair.play("from-keepalived").code == 0
+    key = pair.hosts["n1"].path("etc/vipgossip/cluster.key")
+    before = key.read_text()
+    result = pair.play("from-keepalived", *FORCE, inventory=pair.vary(vipgossip_key="A" * 43 + "="))
+    assert result.code != 0 and "different cluster key" in result.text, result.text
+    assert key.read_text() == before
 
 
 def test_the_playbook_reads_only_the_units_own_file_and_stops_in_doubt(pair):

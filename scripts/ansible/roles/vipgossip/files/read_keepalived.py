@@ -41,7 +41,7 @@ STARTUP_DELAY_MAX_SECONDS = 3600
 ADDRESS_BLOCK = re.compile(r"\bvirtual_ipaddress(?:_excluded)?\s*\{([^}]*)")
 # keepalived's short options that need a value, and its long options that matter here.
 VALUE_LETTERS = "ASbcfiprsu"
-LONG_OPTIONS = {"use-file=": "-f", "vrrp": "-P", "check": "-C"}
+LONG_OPTIONS = {"use-file=": "-f", "config-id=": "-i", "vrrp": "-P", "check": "-C"}
 CAP_NET_ADMIN = 1 << 12
 INCLUDE = re.compile(r"include[rmwba]?")
 WORD = re.compile(r'"[^"]*"|[#!].*|[^\s"#!]+')
@@ -75,23 +75,29 @@ def expand_braces(pattern: str) -> List[str]:
             for expanded in expand_braces(pattern[:found.start()] + choice + pattern[found.end():])]
 
 
-def read_lines(root: str, path: str, seen: Set[str]) -> Iterator[Line]:
-    """Yields the lines of a file below `root`, and of the files that it includes."""
+def applies(condition: str, config_id: str) -> bool:
+    return condition[2:] != config_id if condition[:2] == "@^" else condition[1:] == config_id
+
+
+def read_lines(root: str, path: str, config_id: Optional[str], seen: Set[str]) -> Iterator[Line]:
+    """Yields the lines of a file below `root`, and of the files that it includes. `config_id`
+    selects the lines that begin with `@ID`; None selects all."""
     if os.path.realpath(root + path) in seen:
         return
     seen.add(os.path.realpath(root + path))
     if not os.path.isfile(root + path):
         yield path, None
     for number, line in enumerate(read(root + path).splitlines(), 1):
-        # Leaves out a comment, and a condition such as `@HOST`.
-        words = [word for word in WORD.findall(line) if word[0] not in "#!@"]
+        words = [word for word in WORD.findall(line) if word[0] not in "#!"]
+        while words and words[0][0] == "@":
+            words = words[1:] if config_id is None or applies(words[0], config_id) else []
         if len(words) > 1 and INCLUDE.fullmatch(words[0]):
             name = words[1].strip('"').replace("${_PWD}", os.path.dirname(path))
             for pattern in expand_braces(os.path.join(os.path.dirname(path), name)):
                 if "$" in pattern:
                     yield pattern, None
                 for included in sorted(glob.glob(root + pattern)):
-                    yield from read_lines(root, included[len(root):], seen)
+                    yield from read_lines(root, included[len(root):], config_id, seen)
         else:
             yield f"{path}:{number}", words
 
@@ -142,7 +148,8 @@ def find_file(pid: str, root: str) -> str:
 
 
 def read_configuration(pid: str, root: str) -> List[Line]:
-    return list(read_lines(root, find_file(pid, root), set()))
+    config_id = read_options(pid).get("-i") or os.uname().nodename.partition(".")[0]
+    return list(read_lines(root, find_file(pid, root), config_id, set()))
 
 
 def may_be_one_of(word: str, addresses: List[str]) -> bool:
@@ -157,7 +164,9 @@ def may_take(pid: str, addresses: List[str]) -> bool:
     """Returns False for a keepalived that only balances load, or that has other addresses."""
     if not runs_vrrp(pid):
         return False
-    lines = [words for _, words in read_configuration(pid, f"/proc/{pid}/root")]
+    root = f"/proc/{pid}/root"
+    # In a container, keepalived may have another host name, and so another ID.
+    lines = [words for _, words in read_lines(root, find_file(pid, root), None, set())]
     text = "\n".join(" ".join(words) for words in lines if words)
     return None in lines or any(
         may_be_one_of(entry.split()[0], addresses)
@@ -195,16 +204,17 @@ def get_unit_of(pid: str) -> str:
     return found.group() if found else ""
 
 
-def find_own_daemons() -> List[str]:
-    """Returns the keepalived of the unit. systemd may not know an init script's main process. A
-    running unit without a keepalived of its own may have started root's in a container."""
+def is_in_unit(pid: str) -> bool:
+    """systemd may not know an init script's main process."""
     unit, main = get_property(KEEPALIVED, "Id"), get_property(KEEPALIVED, "MainPID")
+    return get_unit_of(pid) == unit or (main != "0" and main in (pid, *list_ancestors(pid)))
+
+
+def find_own_daemons() -> List[str]:
+    """Returns the keepalived of the unit, or else root's: the unit may have started a container."""
     daemons = list(filter(runs_vrrp, list_daemons()))
-    own = [pid for pid in daemons
-           if get_unit_of(pid) == unit or (main != "0" and main in (pid, *list_ancestors(pid)))]
-    if own or get_property(KEEPALIVED, "ActiveState") != "active":
-        return own
-    return [pid for pid in daemons if read_status(pid, "Uid") == "0" and shares(pid, "net")]
+    return (list(filter(is_in_unit, daemons))
+            or [pid for pid in daemons if read_status(pid, "Uid") == "0" and shares(pid, "net")])
 
 
 def read_own_configuration() -> List[Line]:
@@ -215,8 +225,12 @@ def read_own_configuration() -> List[Line]:
     if len(daemons) > 1:
         sys.exit("several keepalived daemons are running")
     pid, root = daemons[0], f"/proc/{daemons[0]}/root"
-    if not os.path.isfile(root + find_file(pid, root)):
+    path, usual = find_file(pid, root), find_default_file("0", "")
+    if not os.path.isfile(root + path):
         sys.exit(f"the file that keepalived (pid {pid}) was started with cannot be found")
+    if not is_in_unit(pid) and read(usual) and not os.path.samefile(root + path, usual):
+        sys.exit(f"keepalived (pid {pid}) runs outside {KEEPALIVED} and reads {path}, "
+                 f"but {usual} exists too")
     return read_configuration(pid, root)
 
 

@@ -39,7 +39,9 @@
 
 - name: Refuse to change the key without a rotation
   ansible.builtin.assert:
-    that: __vipgossip_key_fits or not __vipgossip_before or vipgossip_force | bool
+    # In from-keepalived.yml, vipgossip_force only drops the notify scripts.
+    that: __vipgossip_key_fits or not __vipgossip_before
+      or (vipgossip_force | bool and not vipgossip_beside_keepalived | default(false) | bool)
     fail_msg: >-
       {{ inventory_hostname }} runs with a different cluster key than the controller has. Replacing
       it on this node alone would cut the node off. To keep the cluster's key, copy this host's

@@ -58,10 +58,12 @@ static bool find_script(struct call *call)
     char word[WORD_BYTES];
 
     while (next_word(&call->notify, word)) {
+        if (strchr(word, '/') == NULL)
+            continue;
         call->script[0] = '\0';
         (void)buffer_append(call->script, sizeof(call->script), "%s%s", word[0] == '/' ? "" : "/",
                             word + (strncmp(word, "./", 2) == 0 ? 2 : 0));
-        if (word[0] == '/' || (strchr(word, '/') != NULL && is_program(call->script)))
+        if (word[0] == '/' || is_program(call->script))
             return is_program(call->script);
     }
     return false;

@@ -62,6 +62,8 @@ def pair(make_cluster):
     cluster.wait_holder("n1")
     cluster.start("n2")
     cluster.settle("n1")
+    cluster.wait_until(lambda: cluster["n2"].status()["vips"][0]["next"] == "n2",
+                       "the replica's check has passed")
     return cluster
 
 

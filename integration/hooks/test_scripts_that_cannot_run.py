@@ -7,6 +7,7 @@ import pathlib
 import re
 import shutil
 import signal
+import shlex
 import subprocess
 import sys
 
@@ -73,6 +74,7 @@ class Host:
         self.enter = ["nsenter", "-t", str(anchor.pid), "-m", "-n", "env",
                       "PATH=/run/build:/usr/sbin:/usr/bin:/sbin:/bin"]
         self.node.command = lambda: [*self.enter, "vipgossipd"]
+        self.before_prepare = ""
 
     def spawn(self, *command):
         process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True, umask=0o022)
@@ -97,8 +99,10 @@ class Host:
         self.spawn(*self.enter, sys.executable, "-c", SERVICE)
 
     def refusal(self):
-        """Without a key, `prepare` changes nothing even if it accepts the programs."""
-        said = self.sh("vipgossip migrate prepare", check=False)
+        """Without a key, `prepare` changes nothing even if it accepts the programs. It must not see
+        the keepalived of another test, which has the same VIP in another network."""
+        line = shlex.quote(f"{self.before_prepare}\nvipgossip migrate prepare")
+        said = self.sh(f"unshare --pid --fork --mount-proc sh -c {line}", check=False)
         return None if "cluster.key does not exist" in said else said
 
     def doctor(self, prefix=""):
@@ -207,11 +211,10 @@ def test_a_bash_script_is_not_edited_on_a_host_without_bash(host, text):
 
 
 def start_keepalived(host):
-    """Starts a process of that name."""
+    """From now on, `prepare` finds a process of that name."""
     host.sh("cp /bin/sleep /run/keepalived")
-    host.spawn(*host.enter, "sh", "-c", "echo ready; exec /run/keepalived 600")
-    host.cluster.wait_until(lambda: "keepalived" in host.sh("cat /proc/*/comm", check=False),
-                            "keepalived runs")
+    host.before_prepare = ("/run/keepalived 600 & "
+                           "until grep -q keepalived /proc/$!/comm; do sleep 0.01; done")
 
 
 @pytest.mark.parametrize("setup", ["sed -i 1d", "sed -i '1i# role'", r"sed -i 's/$/\r/'"])

@@ -350,7 +350,7 @@ def test_without_its_user_a_script_counts_only_if_it_fails(host):
     assert "systemctl" not in host.sh("vipgossip doctor", check=False)
     host.sh(f"mkdir -p /run/systemd/system; touch {UNIT}")
     host.node.stop_cleanly()
-    host.start(2)
+    host.start(4)  # the log still has the two calls of the first run
     host.wait_faults([("/usr/bin/touch", True)])
     assert ENABLE in host.status()["problem_remedies"][0]
     assert ENABLE in host.doctor()["remedy"]

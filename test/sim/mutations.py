@@ -38,7 +38,7 @@ MUTANTS = {
         "!is_unserved(core, vip))",
         "!is_unserved(core, vip) || true)")]},
     "a taker keeps its priority": {"core/election/take.c": [(
-        "        group->priority = PRIORITY_TAKEN;\n", "")]},
+        "group->priority = PRIORITY_TAKEN;", "(void)group;")]},
     "nobody gives way to a taker": {"core/election/take.c": [(
         "!could_outrank(core, vip, group->priority, has_vip)", "group->priority != 0")]},
     "a later take does not end an earlier one": {"core/election/take.c": [(
@@ -48,8 +48,6 @@ MUTANTS = {
         " && group_fitness(core, vip).tier != TIER_DRAINED &&", " &&")]},
     "held VIPs are never spread": {"core/election/spread.c": [(
         "balance(core, &plan);", "(void)balance;")]},
-    "VIPs are spread beside another configuration": {"core/election/spread.c": [(
-        " && core_view_spread_blockers(core) == 0;", ";")]},
     "a holder forwards to nobody": {"core/holding/preserve.c": [(
         "entry == NULL || entry->preserved > 0 ?", "entry == NULL ?")]},
     "rounds counted by time instead of sent": {"core/detection/suspicion.c": [(

@@ -54,6 +54,8 @@ UNITS = QUORUM_UNITS | {
     "core_spread": {
         "spreading keeps a premature claim": {"core/holding/wait.c": [(
             "waits = core->spread.is_active &&", "waits = false &&")]},
+        "VIPs are spread beside another configuration": {"core/election/spread.c": [(
+            " && core_view_spread_blockers(core) == 0;", ";")]},
         "a node stays due for ever": {"core/election/spread.c": [("    expire_due(core);\n", "")]},
         "vacant VIPs ignore the loads": {"core/election/spread.c": [(
             "least_loaded(plan, unit->tied)", "least_loaded(plan, 0) | unit->tied")]},

@@ -151,6 +151,15 @@ static uint64_t awaited_lifetime_ns(const struct conf_vip *vip)
     return vip->kernel_lease_s * NS_PER_S;
 }
 
+/* A keeper that resumes may add or keep the addresses until their deadline. The part of that which
+ * tolerates a pause is not awaited, because the stall has already outlasted it. */
+static struct mono awaited_deadline(const struct engine *engine, uint8_t vip)
+{
+    const struct mono deadline = {engine->links.keeper.due.until_ns[vip]};
+
+    return mono_sub(deadline, conf_pause_tolerance_ns(&engine->conf));
+}
+
 /* Returns a time since which the keeper has renewed nothing. A stall is noticed only after as many
  * seconds without a sign of life as keeper_link_check_alive() has counted, less one. */
 static struct mono unrenewed_since(const struct keeper_link *keeper)
@@ -178,9 +187,8 @@ void orphan_begin(struct engine *engine)
             uint64_t gone_ns = ns + KERNEL_LATE_NS + (ns > SHORT_LIFETIME_NS ? ns / 8 : 0);
 
             until = mono_max(until, mono_add(since, gone_ns));
-            /* A keeper that resumes may add or keep the addresses until their deadline. */
             if (engine->links.keeper.is_stalled)
-                until = mono_max(until, (struct mono){engine->links.keeper.due.until_ns[vip]});
+                until = mono_max(until, awaited_deadline(engine, vip));
             engine->inputs.orphan_never_expires = engine->inputs.orphan_never_expires || ns == 0;
         }
     }

@@ -116,7 +116,7 @@ static void wake_after_probes(uint64_t pause_ns)
     struct core *core = new_core();
     core->arbiters[0].ever_held = false;
     tick(core, 1000);
-    run(core, 120 * NS_PER_MS);
+    run(core, 145 * NS_PER_MS); /* the keeper has read the replies */
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
     assert_int_equal(core->arbiters[0].probe_rounds, 3);
     step(core, pause_ns, (struct event){.type = EVENT_MESSAGE, .message = say(2)});

@@ -133,7 +133,8 @@ class Files(unittest.TestCase):
 
     def test_a_line_with_a_misprinted_keyword_is_skipped_as_keepalived_does(self):
         for line, cause in (("no\u200bpreempt", "U+200B"), ("//\u201ca\u201d", "typographic")):
-            self.assertIn(cause.encode(), self.read(PLAIN.replace("150", f"150\n{line}").encode(), 1))
+            text = PLAIN.replace("150", f"150\n{line}")
+            self.assertIn(cause.encode(), self.read(text.encode(), 1))
 
     def test_more_ipv6_prefixes_than_routes_are_refused(self):
         for count, code, expected in (64, 0, "2001:db8:64::/64"), (65, 2, "more than 64 routes"):

@@ -19,7 +19,7 @@
 
 #define SCRIPT_BYTES  ((size_t)64 * 1024)
 #define FUNCTIONS_MAX 32
-#define CALLS_MAX     128 /* scripts and functions read for one check, which also ends a recursion */
+#define CALLS_MAX     128 /* scripts and functions read for one check; ends a recursion too */
 
 #define WRAPPERS "sudo exec nohup env timeout command sh bash source . "
 #define MANAGERS "systemctl service rc-service invoke-rc.d supervisorctl monit docker podman "

@@ -41,8 +41,10 @@ def run_import_on(host: network.Host, file: pathlib.Path) -> subprocess.Complete
         mkdir /etc/keepalived
         cp "$1" /etc/keepalived/keepalived.conf
         "$0" import"""
+    # Import must not find the keepalived of another test.
+    alone = ("unshare", "--pid", "--fork", "--mount-proc")
     return subprocess.run(
-        host.ns.command("unshare", "--mount", "sh", "-ec", script, paths.TOOL, file),
+        host.ns.command(*alone, "sh", "-ec", script, paths.TOOL, file),
         capture_output=True, text=True, timeout=30, check=False)
 
 

@@ -9,10 +9,10 @@
 
 bool doctor_keepalived_only_balances(const struct doctor *doctor)
 {
-    const long pid = doctor_find_process(doctor, "keepalived");
+    struct daemon_options options;
 
-    return doctor->has_conf &&
-           survey_only_balances(survey_keepalived(doctor->root, pid, &doctor->conf));
+    daemons_read_options(doctor->root, doctor_find_process(doctor, "keepalived"), &options);
+    return doctor->has_conf && survey_only_balances(survey_keepalived(&options, &doctor->conf));
 }
 
 const struct conf_address *doctor_find_keepalived_file(const struct doctor *doctor,

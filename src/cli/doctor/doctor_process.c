@@ -17,7 +17,6 @@
 #include <unistd.h>
 
 #define LINK_BYTES 64
-#define WORDS_MAX  16
 
 static bool read_link(const struct doctor *doctor, const char *path, char text[static LINK_BYTES])
 {
@@ -35,17 +34,14 @@ static bool find_argument(const struct doctor *doctor, long pid, char *path, siz
 {
     static const struct option names[] = {
         {"config", required_argument, NULL, 'c'}, {"node", required_argument, NULL, 'n'}, {0}};
-    char line[2 * DOCTOR_PATH_MAX] = "";
-    char *words[WORDS_MAX + 1] = {NULL};
+    struct command_line line;
     const char *value = "";
-    int count = 0;
     int letter;
 
-    (void)doctor_read(doctor, line, sizeof(line) - 1, "/proc/%ld/cmdline", pid);
-    for (char *word = line; *word != '\0' && count < WORDS_MAX; word += strlen(word) + 1)
-        words[count++] = word;
+    running_read_command_line(doctor->root, pid, &line);
     optind = 0; /* starts a new scan */
-    while (count > 0 && (letter = getopt_long(count, words, "-:c:n:", names, NULL)) != -1)
+    while (line.count > 0 &&
+           (letter = getopt_long(line.count, line.words, "-:c:n:", names, NULL)) != -1)
         value = letter == 'c' ? optarg : value;
     if (value[0] != '/' || strlen(value) >= size)
         return false;
@@ -55,14 +51,10 @@ static bool find_argument(const struct doctor *doctor, long pid, char *path, siz
 
 bool doctor_find_file(const struct doctor *doctor, long pid, char *path, size_t size)
 {
-    char text[2048];
+    const long parent = (long)running_read_status(doctor->root, pid, "\nPPid:\t", 10);
 
-    if (find_argument(doctor, pid, path, size))
-        return true;
-    (void)doctor_read(doctor, text, sizeof(text), "/proc/%ld/status", pid);
-    const char *parent = strstr(text, "PPid:\t");
-    return parent != NULL &&
-           find_argument(doctor, (long)number_leading(parent + strlen("PPid:\t"), 10), path, size);
+    return find_argument(doctor, pid, path, size) ||
+           (parent > 0 && find_argument(doctor, parent, path, size));
 }
 
 struct search {

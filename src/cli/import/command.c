@@ -86,7 +86,7 @@
 struct reading {
     struct plan *plan;
     bool has_no_operand; /* the command named no file, and reads `own` */
-    struct own_file own; /* the keepalived, if any, that reads the current file */
+    struct daemon own;   /* the keepalived, if any, that reads the current file */
     const char *names[HOSTS_MAX];
     size_t count;
 };
@@ -94,8 +94,7 @@ struct reading {
 /* Returns true if the file is one of this host's keepalived. */
 static bool is_local(const struct reading *reading, const char *file)
 {
-    return reading->has_no_operand || reading->own.daemon.shares_network ||
-           local_is_keepalived_path(file);
+    return reading->has_no_operand || reading->own.shares_network || local_is_keepalived_path(file);
 }
 
 static void note_braces(struct plan *plan, const struct tree *tree)
@@ -119,10 +118,10 @@ static void host_add(const struct reading *reading, const char *file, const char
     expand.given_count = reading->count;
     expand.is_local = is_local(reading, file);
     expand.has_no_lines = is_container;
-    if (reading->own.daemon.pid != 0 && strcmp(file, reading->own.options.file) == 0)
+    if (reading->own.pid != 0 && strcmp(file, reading->own.options.file) == 0)
         expand.base.root = "";
     expand_read(&expand, file, text);
-    if (reading->own.daemon.pid != 0)
+    if (reading->own.pid != 0)
         own_file_compare_includes(&reading->own, &expand);
     /* A container's text has the values of variables, which were examined with their own quotes. */
     if (!is_container)
@@ -153,15 +152,15 @@ static void read_configuration(const struct reading *reading, const char *file, 
     struct notes unused = {.arena = reading->plan->arena};
     struct expand expand;
 
-    if (reading->own.daemon.pid != 0 || is_local(reading, file)) {
+    if (reading->own.pid != 0 || is_local(reading, file)) {
         const char *id = reading->own.options.id;
 
-        if (reading->own.daemon.pid != 0 && !daemons_has_file(&reading->own.options, file))
+        if (reading->own.pid != 0 && !daemons_has_file(&reading->own.options, file))
             note_add(reading->plan->notes, REVIEW_AT({file, 0}),
                      "Converted as the file of this host's keepalived (pid %ld), with the ID %s. "
                      "That daemon has a relative path, so only the file name matches. If this "
                      "is another host's file, pass a copy with a different name.",
-                     reading->own.daemon.pid, id);
+                     reading->own.pid, id);
         host_add(reading, file, text, arena_text(unused.arena, id, strlen(id)), false);
         return;
     }
@@ -225,7 +224,7 @@ static bool is_not_configuration(struct plan *plan, const char *file, const char
 /* Sets reading->own for a file on the command line. Returns false if that is ambiguous. */
 static bool find_reader(struct reading *reading, const struct import_file *file)
 {
-    reading->own.daemon = (struct daemon){0};
+    reading->own = (struct daemon){0};
     return file->stream != NULL ||
            own_file_find_reader(file->name,
                                 reading->count == 1 || local_is_keepalived_path(file->name),
@@ -419,7 +418,7 @@ static enum import_result finish(struct plan *plan, FILE *out, FILE *err)
 }
 
 static enum import_result convert(const struct import_file *files, size_t count,
-                                  const struct own_file *own, const struct cli_streams *streams)
+                                  const struct daemon *own, const struct cli_streams *streams)
 {
     struct arena arena = {0};
     struct notes notes = {.arena = &arena};
@@ -451,7 +450,7 @@ enum import_result import_files(const struct import_file *files, size_t count, F
 
 static enum import_result import_own_file(const struct cli_streams *streams)
 {
-    struct own_file own;
+    struct daemon own;
 
     if (!own_file_find(streams->err, &own))
         return IMPORT_FAILED;

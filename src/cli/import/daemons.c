@@ -18,43 +18,19 @@
 #include <unistd.h>
 
 #define TEXT_BYTES      8192
-#define ARGUMENTS_MAX   256
 #define GENERATIONS_MAX 64
 #define NO_USER         (-1)
 
 /* --- processes --- */
 
-struct proc_path {
-    char text[PATH_MAX];
-};
-
-static struct proc_path path_of(const char *root, long pid, const char *name)
-{
-    struct proc_path ret;
-
-    (void)snprintf(ret.text, sizeof(ret.text), "%s/proc/%ld/%s", root, pid, name);
-    return ret;
-}
-
-/* Returns the first number after `key` in a process's status, or `otherwise`. */
-static int64_t read_status(long pid, const char *key, unsigned base, int64_t otherwise)
-{
-    char text[TEXT_BYTES];
-
-    (void)textfile_read(path_of("", pid, "status").text, 0, text, sizeof(text));
-    const char *line = strstr(text, key);
-
-    return line != NULL ? number_leading(line + strlen(key), base) : otherwise;
-}
-
 static int64_t find_user(long pid)
 {
-    return read_status(pid, "\nUid:\t", 10, NO_USER);
+    return running_read_status("", pid, "\nUid:\t", 10);
 }
 
 static long find_parent(long pid)
 {
-    return (long)read_status(pid, "\nPPid:\t", 10, 0);
+    return (long)running_read_status("", pid, "\nPPid:\t", 10);
 }
 
 /* Goes by the program, because a script may have keepalived's name, and keepalived can rename its
@@ -63,8 +39,8 @@ static bool is_keepalived(long pid)
 {
     char path[PATH_MAX] = "";
 
-    if (readlink(path_of("", pid, "exe").text, path, sizeof(path) - 1) < 0)
-        (void)textfile_read(path_of("", pid, "cmdline").text, 0, path, sizeof(path));
+    if (readlink(running_path("", pid, "exe").text, path, sizeof(path) - 1) < 0)
+        (void)textfile_read(running_path("", pid, "cmdline").text, 0, path, sizeof(path));
     return running_is_keepalived_program(path);
 }
 
@@ -72,9 +48,10 @@ static bool is_keepalived(long pid)
 static bool may_add_addresses(long pid)
 {
     const char *ours = "/proc/self/ns/user";
+    const int64_t capabilities = running_read_status("", pid, "\nCapEff:\t", 16);
 
-    return ((uint64_t)read_status(pid, "\nCapEff:\t", 16, 0) >> CAP_NET_ADMIN & 1U) != 0 &&
-           include_is_same(path_of("", pid, "ns/user").text, &ours, 1);
+    return capabilities > 0 && (capabilities >> CAP_NET_ADMIN & 1) != 0 &&
+           include_is_same(running_path("", pid, "ns/user").text, &ours, 1);
 }
 
 static bool is_in_group(long pid, const char *group)
@@ -82,11 +59,21 @@ static bool is_in_group(long pid, const char *group)
     char groups[TEXT_BYTES];
     char wanted[PATH_MAX];
 
-    (void)textfile_read(path_of("", pid, "cgroup").text, 0, groups, sizeof(groups));
+    (void)textfile_read(running_path("", pid, "cgroup").text, 0, groups, sizeof(groups));
     (void)snprintf(wanted, sizeof(wanted), ":%s", group);
     const char *found = strstr(groups, wanted);
 
     return group[0] != '\0' && found != NULL && strchr("/\n", found[strlen(wanted)]) != NULL;
+}
+
+/* A keepalived with its own network and its own files belongs to a guest of this host. */
+static int find_rank(const struct daemon *daemon)
+{
+    if (daemon->is_in_unit)
+        return 3;
+    if (daemon->shares_network)
+        return 2;
+    return daemons_has_file(&daemon->options, daemon->options.file) ? 1 : 0;
 }
 
 struct search {
@@ -113,17 +100,21 @@ static bool visit_if_daemon(void *arg, const char *number)
     struct daemon daemon = {.pid = pid,
                             .is_in_unit = pid == main_pid ||
                                           is_in_group(pid, unit_get(&search->unit, "ControlGroup")),
-                            .shares_network = running_shares_network("", number)};
+                            .shares_network = running_shares_network("", pid)};
     long ancestor = pid;
 
-    for (int i = 0; i < GENERATIONS_MAX && (ancestor = find_parent(ancestor)) != 0; i++) {
+    for (int i = 0; i < GENERATIONS_MAX && (ancestor = find_parent(ancestor)) > 0; i++) {
         if (is_keepalived(ancestor))
             return true;
         daemon.is_in_unit |= ancestor == main_pid;
     }
-    daemon.is_trusted = user == 0 || (daemon.is_in_unit && user == find_user(main_pid));
-    if (user != NO_USER && (daemon.is_trusted || may_add_addresses(pid)))
-        search->visit(search->arg, &daemon);
+    const bool is_trusted = user == 0 || (daemon.is_in_unit && user == find_user(main_pid));
+
+    if (user == NO_USER || !(is_trusted || may_add_addresses(pid)))
+        return true;
+    daemons_read_options("", pid, &daemon.options);
+    daemon.rank = is_trusted && daemon.options.runs_vrrp ? find_rank(&daemon) : 0;
+    search->visit(search->arg, &daemon);
     return true;
 }
 
@@ -165,33 +156,29 @@ static void parse_options(int count, char **words, struct daemon_options *ret)
     ret->runs_vrrp = has_vrrp || !has_check;
 }
 
-/* Only the owner of a process may follow its links. Other users assume that it sees their files,
- * and go by the name that it was started with. */
+/* Only the owner of a process may follow its links. Other users go by the name that it was started
+ * with. */
 void daemons_read_options(const char *root, long pid, struct daemon_options *ret)
 {
     struct arena arena = {0};
-    char line[TEXT_BYTES];
+    struct command_line line;
     char directory[PATH_MAX] = "";
-    char *words[ARGUMENTS_MAX + 1] = {NULL};
-    int count = 0;
-    const ssize_t length = textfile_read(path_of(root, pid, "cmdline").text, 0, line, sizeof(line));
-    const struct proc_path own_root = path_of(root, pid, "root");
-    const struct proc_path link = path_of(root, pid, "exe");
-    const char *program = line[0] == '/' ? arena_format(&arena, "%s%s", root, line) : NULL;
+
+    running_read_command_line(root, pid, &line);
+    const struct proc_path link = running_path(root, pid, "exe");
+    const char *program =
+        line.text[0] == '/' ? arena_format(&arena, "%s%s", root, line.text) : NULL;
 
     *ret = (struct daemon_options){0};
-    (void)snprintf(ret->root, sizeof(ret->root), "%s",
-                   access(own_root.text, X_OK) == 0 ? own_root.text : root);
+    (void)snprintf(ret->root, sizeof(ret->root), "%s", running_find_root(root, pid).text);
     (void)snprintf(ret->id, sizeof(ret->id), "%s", local_name(&arena));
-    for (ssize_t at = 0; at < length && count < ARGUMENTS_MAX; at += (ssize_t)strlen(line + at) + 1)
-        words[count++] = line + at;
-    parse_options(count, words, ret);
+    parse_options(line.count, line.words, ret);
     if (ret->file[0] == '\0')
         default_file_find(ret->root, access(link.text, R_OK) == 0 ? link.text : program, ret->file);
     ret->is_relative = ret->file[0] != '/';
     if (ret->is_relative) {
         const bool has_directory =
-            readlink(path_of(root, pid, "cwd").text, directory, sizeof(directory) - 1) > 1;
+            readlink(running_path(root, pid, "cwd").text, directory, sizeof(directory) - 1) > 1;
 
         (void)snprintf(ret->file, sizeof(ret->file), "%s",
                        arena_format(&arena, "%s/%s", has_directory ? directory : "", ret->file));
@@ -205,16 +192,4 @@ bool daemons_has_file(const struct daemon_options *options, const char *path)
 
     (void)snprintf(seen, sizeof(seen), "%s%s", options->root, options->file);
     return include_is_same(seen, &path, 1);
-}
-
-/* A keepalived with its own network and its own files belongs to a guest of this host. */
-int daemons_rank(const struct daemon *daemon, const struct daemon_options *options)
-{
-    if (!daemon->is_trusted || !options->runs_vrrp)
-        return 0;
-    if (daemon->is_in_unit)
-        return 3;
-    if (daemon->shares_network)
-        return 2;
-    return daemons_has_file(options, options->file) ? 1 : 0;
 }

@@ -20,8 +20,7 @@
 struct choice {
     const char *path;
     bool may_guess;
-    struct own_file *best;
-    int rank;
+    struct daemon *best;
     bool is_ambiguous;
 };
 
@@ -36,27 +35,23 @@ static bool reads(const struct choice *choice, const struct daemon_options *opti
 static void consider(void *arg, const struct daemon *daemon)
 {
     struct choice *choice = arg;
-    struct daemon_options options;
 
-    daemons_read_options("", daemon->pid, &options);
-    const int rank = daemons_rank(daemon, &options);
-
-    if (rank == 0 || rank < choice->rank || (choice->path != NULL && !reads(choice, &options)))
+    if (daemon->rank == 0 || daemon->rank < choice->best->rank ||
+        (choice->path != NULL && !reads(choice, &daemon->options)))
         return;
-    if (rank == choice->rank) {
+    if (daemon->rank == choice->best->rank) {
         choice->is_ambiguous |=
-            choice->path == NULL || strcmp(options.id, choice->best->options.id) != 0;
+            choice->path == NULL || strcmp(daemon->options.id, choice->best->options.id) != 0;
         return;
     }
-    *choice->best = (struct own_file){*daemon, options};
-    choice->rank = rank;
+    *choice->best = *daemon;
     choice->is_ambiguous = false;
 }
 
 /* Without a running keepalived, leaves the defaults of the installed one in `choice->best`. */
 static void choose(struct choice *choice)
 {
-    choice->best->daemon = (struct daemon){0};
+    *choice->best = (struct daemon){0};
     daemons_read_options("", 0, &choice->best->options);
     daemons_visit(consider, choice);
 }
@@ -72,7 +67,7 @@ static void report_default(const char *path, FILE *err)
                   path, other);
 }
 
-bool own_file_find(FILE *err, struct own_file *ret)
+bool own_file_find(FILE *err, struct daemon *ret)
 {
     struct choice choice = {.best = ret};
     const char *path = ret->options.file;
@@ -80,31 +75,31 @@ bool own_file_find(FILE *err, struct own_file *ret)
     struct stat status;
 
     choose(&choice);
-    if (ret->daemon.pid == 0) {
+    if (ret->pid == 0) {
         report_default(path, err);
         return true;
     }
     if (choice.is_ambiguous)
         return CLI_FAIL(false, err, "several keepalived daemons are running.\n" ASK);
     if (!daemons_has_file(&ret->options, path) || strncmp(path, "/proc/", strlen("/proc/")) == 0)
-        return CLI_FAIL(false, err, "keepalived (pid %ld) %s.\n" ASK, ret->daemon.pid,
+        return CLI_FAIL(false, err, "keepalived (pid %ld) %s.\n" ASK, ret->pid,
                         ret->options.is_relative
                             ? "was started with a relative path to its configuration"
                             : "reads a file that this host does not have under the same name");
     default_file_find("", NULL, usual);
-    if (!ret->daemon.is_in_unit && !daemons_has_file(&ret->options, usual) &&
-        stat(usual, &status) == 0 && status.st_size > 0)
+    if (!ret->is_in_unit && !daemons_has_file(&ret->options, usual) && stat(usual, &status) == 0 &&
+        status.st_size > 0)
         return CLI_FAIL(false, err,
                         "keepalived (pid %ld) runs outside keepalived.service and reads %s, but %s "
                         "exists too.\n" ASK,
-                        ret->daemon.pid, path, usual);
+                        ret->pid, path, usual);
     if (strcmp(path, DEFAULT_FILE_USUAL) != 0)
         cli_error(err, "converting %s, which the running keepalived (pid %ld) reads.", path,
-                  ret->daemon.pid);
+                  ret->pid);
     return true;
 }
 
-bool own_file_find_reader(const char *path, bool may_guess, struct own_file *ret)
+bool own_file_find_reader(const char *path, bool may_guess, struct daemon *ret)
 {
     struct choice choice = {.path = path, .may_guess = may_guess, .best = ret};
 
@@ -126,7 +121,7 @@ static bool is_same_file(const char *a, const char *b)
     return include_is_same(a, &b, 1) || (access(a, F_OK) < 0 && access(b, F_OK) < 0);
 }
 
-void own_file_compare_includes(const struct own_file *own, const struct expand *ours)
+void own_file_compare_includes(const struct daemon *own, const struct expand *ours)
 {
     const struct daemon_options *options = &own->options;
     struct notes unused = {.arena = ours->notes->arena};
@@ -151,5 +146,5 @@ void own_file_compare_includes(const struct own_file *own, const struct expand *
                     "keepalived (pid %ld) sees other included files than this host, such as %s. "
                     "Copy its files into one directory, for example with 'docker cp', and pass the "
                     "copy, as in 'vipgossip import FILE'",
-                    own->daemon.pid, b != NULL ? b->path + strlen(options->root) : a->path);
+                    own->pid, b != NULL ? b->path + strlen(options->root) : a->path);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* own_file: the configuration of the keepalived that runs on this host. */
+/* own_file: the configuration of the keepalived that runs on this host. If none is found, the
+ * result has pid 0, and the default options of the installed keepalived. */
 #pragma once
 
 #include "import/daemons.h"
@@ -7,19 +8,14 @@
 
 #include <stdio.h>
 
-struct own_file {
-    struct daemon daemon; /* the keepalived that reads it; all zero if none does */
-    struct daemon_options options;
-};
-
 /* Finds the file to convert if the command names none, and reports the choice to `err` unless it is
  * the usual one. Returns false, after asking for the file, in any doubt. */
-bool own_file_find(FILE *err, struct own_file *ret);
+bool own_file_find(FILE *err, struct daemon *ret);
 
 /* Finds the keepalived that reads a file which the command names. `may_guess` lets the base name
  * decide for a keepalived whose relative path leads nowhere. Returns false if several read the
  * file, with different IDs. */
-bool own_file_find_reader(const char *path, bool may_guess, struct own_file *ret);
+bool own_file_find_reader(const char *path, bool may_guess, struct daemon *ret);
 
 /* Refuses the conversion if keepalived sees other included files than `ours` has read. */
-void own_file_compare_includes(const struct own_file *own, const struct expand *ours);
+void own_file_compare_includes(const struct daemon *own, const struct expand *ours);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "import/survey.h"
 
-#include "import/daemons.h"
 #include "keepalived/expand.h"
 #include "keepalived/model.h"
 #include "keepalived/timers.h"
@@ -50,20 +49,18 @@ static void add_host(struct survey *survey, const struct host *host, const struc
     survey->delay_after_boot_ms = host->globals.delay_after_boot_ms;
 }
 
-struct survey survey_keepalived(const char *root, long pid, const struct conf *conf)
+struct survey survey_keepalived(const struct daemon_options *options, const struct conf *conf)
 {
     struct arena arena = {0};
     struct notes notes = {.arena = &arena};
     struct survey ret = {0};
-    struct daemon_options options;
     struct expand expand;
 
-    daemons_read_options(root, pid, &options);
-    expand_init(&expand, &notes, options.id);
+    expand_init(&expand, &notes, options->id);
     expand.is_local = true;
-    expand.base.root = options.root;
-    expand_read_file(&expand, arena_format(&arena, "%s%s", options.root, options.file));
-    struct host host = {.file = options.file, .id = expand.id, .root = &expand.tree.root};
+    expand.base.root = options->root;
+    expand_read_file(&expand, arena_format(&arena, "%s%s", options->root, options->file));
+    struct host host = {.file = options->file, .id = expand.id, .root = &expand.tree.root};
 
     model_read(&arena, &host);
     add_host(&ret, &host, conf);

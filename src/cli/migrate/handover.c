@@ -7,6 +7,7 @@
 #include "common/span.h"
 #include "import/daemons.h"
 #include "import/survey.h"
+#include "servers/running.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
 
@@ -21,25 +22,20 @@ struct predecessor {
     const struct conf *conf;
     int score;
     struct daemon daemon;
-    struct daemon_options options;
     struct survey survey;
 };
 
 static void consider(void *arg, const struct daemon *daemon)
 {
     struct predecessor *best = arg;
-    struct daemon_options options;
 
-    daemons_read_options("", daemon->pid, &options);
-    const int rank = daemons_rank(daemon, &options);
-
-    if (rank == 0)
+    if (daemon->rank == 0)
         return;
-    const struct survey survey = survey_keepalived("", daemon->pid, best->conf);
-    const int score = 3 * rank + (survey.may_hold_vip ? 2 : survey.has_others ? 1 : 0);
+    const struct survey survey = survey_keepalived(&daemon->options, best->conf);
+    const int score = 3 * daemon->rank + (survey.may_hold_vip ? 2 : survey.has_others ? 1 : 0);
 
     if (score > best->score)
-        *best = (struct predecessor){best->conf, score, *daemon, options, survey};
+        *best = (struct predecessor){best->conf, score, *daemon, survey};
 }
 
 /* Finds the network namespace that vipgossipd runs in, or would start in. */
@@ -75,7 +71,7 @@ static bool accept_network(long pid, const char *network, FILE *err)
 
 static bool accept_options(const struct predecessor *old, FILE *err)
 {
-    return !old->options.keeps_addresses ||
+    return !old->daemon.options.keeps_addresses ||
            CLI_FAIL(false, err,
                     "keepalived (pid %ld) runs with --dont-release-vrrp (-V), so its addresses "
                     "would stay on this host and never fail over.\n"
@@ -97,7 +93,8 @@ static bool accept_file(const struct predecessor *old, FILE *err)
                     "as on a new host.\n"
                     "If no client uses those addresses, stop keepalived yourself, on the backups "
                     "first.",
-                    old->daemon.pid, old->options.file, CONF_FILE_DEFAULT, CONF_FILE_DEFAULT);
+                    old->daemon.pid, old->daemon.options.file, CONF_FILE_DEFAULT,
+                    CONF_FILE_DEFAULT);
 }
 
 /* keepalived's file may have an edit that keepalived has not loaded, so only the network can show
@@ -115,20 +112,19 @@ static bool accept_presence(const struct predecessor *old, const char *network, 
                     "keepalived, and import again.\n"
                     "If keepalived has no master, repair the service first.\n"
                     "If keepalived serves nothing on this host, you can stop it yourself.",
-                    CONF_FILE_DEFAULT, old->options.file);
+                    CONF_FILE_DEFAULT, old->daemon.options.file);
 }
 
 bool handover_is_safe(const struct conf *conf, bool is_unit_up, FILE *err)
 {
     struct predecessor old = {.conf = conf};
-    char network[64];
 
     daemons_visit(consider, &old);
     if (!old.survey.may_hold_vip)
         return !is_unit_up || accept_file(&old, err);
-    (void)snprintf(network, sizeof(network), "/proc/%ld/ns/net", old.daemon.pid);
-    const bool is_near = accept_network(old.daemon.pid, network, err);
+    const struct proc_path network = running_path("", old.daemon.pid, "ns/net");
+    const bool is_near = accept_network(old.daemon.pid, network.text, err);
 
     return accept_options(&old, err) && is_near &&
-           (!is_unit_up || accept_presence(&old, network, err));
+           (!is_unit_up || accept_presence(&old, network.text, err));
 }

@@ -5,10 +5,12 @@
 #include "ties.h"
 
 #include "common/clock.h"
+#include "common/number.h"
 #include "common/span.h"
 #include "import/balancing.h"
 #include "import/daemons.h"
 #include "import/survey.h"
+#include "servers/running.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
 #include "text/textfile.h"
@@ -37,18 +39,16 @@ static void add_process(void *arg, const struct daemon *daemon)
 {
     struct processes *all = arg;
     const long pid = daemon->pid;
-    struct daemon_options options;
 
     if (!daemon->is_in_unit && !daemon->shares_network)
         return;
-    const struct survey survey = survey_keepalived("", pid, all->conf);
+    const struct survey survey = survey_keepalived(&daemon->options, all->conf);
 
-    daemons_read_options("", pid, &options);
     all->is_running = true;
     all->balances |= survey.balances;
     if (survey.may_hold_vip && (all->manager == 0 || pid < all->manager))
         all->manager = pid;
-    if (survey.has_vip && options.runs_vrrp && (all->certain == 0 || pid < all->certain))
+    if (survey.has_vip && daemon->options.runs_vrrp && (all->certain == 0 || pid < all->certain))
         all->certain = pid;
 }
 
@@ -113,7 +113,10 @@ static struct survey guess_survey(const struct conf *conf)
 
 struct keepalived_timers keepalived_read_timers(const struct conf *conf)
 {
-    const struct survey found = survey_keepalived("", find_processes(conf).manager, conf);
+    struct daemon_options options;
+
+    daemons_read_options("", find_processes(conf).manager, &options);
+    const struct survey found = survey_keepalived(&options, conf);
     const struct survey survey = found.advert_ms != 0 ? found : guess_survey(conf);
     const int64_t uptime_ms = clock_now_ms();
 
@@ -131,11 +134,9 @@ struct keepalived_timers keepalived_read_timers(const struct conf *conf)
 /* Finds the service of the system in which the process runs. */
 static bool find_service(long pid, struct unit_word *ret)
 {
-    char path[64];
     char groups[4096];
 
-    (void)snprintf(path, sizeof(path), "/proc/%ld/cgroup", pid);
-    (void)textfile_read(path, 0, groups, sizeof(groups));
+    (void)textfile_read(running_path("", pid, "cgroup").text, 0, groups, sizeof(groups));
     char *end = strstr(groups, ".service\n");
 
     if (end == NULL)
@@ -152,10 +153,7 @@ static bool find_service(long pid, struct unit_word *ret)
  * keepalived too, and they must go on. */
 static bool is_main_process(const struct unit *service, long pid)
 {
-    char number[32];
-
-    (void)snprintf(number, sizeof(number), "%ld", pid);
-    return unit_has(service, "MainPID", number) ||
+    return number_leading(unit_get(service, "MainPID"), 10) == pid ||
            strstr(unit_get(service, "ExecStart"), "keepalived") != NULL;
 }
 

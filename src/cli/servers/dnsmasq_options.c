@@ -8,12 +8,12 @@
 
 #include "common/array.h"
 #include "common/number.h"
+#include "servers/running.h"
 
 #include <dirent.h>
 #include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -29,8 +29,8 @@
 
 struct reader {
     struct dnsmasq_options *options;
-    char root[256];      /* the root directory of the process, which may be a container's */
-    char directory[256]; /* its working directory */
+    struct proc_path root;      /* the root directory of the process, which may be a container's */
+    struct proc_path directory; /* its working directory */
     bool has_conf_file;
     unsigned file_count;
     char files[FILES_MAX][LINE_BYTES]; /* to be read in this order */
@@ -59,7 +59,8 @@ static const char *field_at(const struct fields *fields, unsigned index)
 
 static void locate(const struct reader *reader, const char *path, char ret[static PATH_MAX])
 {
-    (void)snprintf(ret, PATH_MAX, "%s/%s", path[0] == '/' ? reader->root : reader->directory, path);
+    (void)snprintf(ret, PATH_MAX, "%s/%s",
+                   path[0] == '/' ? reader->root.text : reader->directory.text, path);
 }
 
 /* --- the options --- */
@@ -301,22 +302,17 @@ static const struct known_option *read_argument(struct reader *reader, char *wor
     return NULL;
 }
 
-static void read_command_line(struct reader *reader, const char *path)
+static void read_command_line(struct reader *reader, const char *root, long pid)
 {
     const struct known_option *pending = NULL;
-    FILE *file = fopen(path, "re");
-    char *word = NULL;
-    size_t size = 0;
+    struct command_line line;
 
-    if (file == NULL)
-        return;
-    while (getdelim(&word, &size, '\0', file) > 0) {
-        if (pending != NULL && word[0] != '-')
-            apply_option(reader, pending, word);
-        pending = read_argument(reader, word);
+    running_read_command_line(root, pid, &line);
+    for (char **word = line.words; *word != NULL; word++) {
+        if (pending != NULL && **word != '-')
+            apply_option(reader, pending, *word);
+        pending = read_argument(reader, *word);
     }
-    free(word);
-    (void)fclose(file);
 }
 
 static const char *default_file(const struct reader *reader, const char *name)
@@ -330,16 +326,12 @@ static const char *default_file(const struct reader *reader, const char *name)
 void dnsmasq_options_read_process(const char *root, long pid, const char *name,
                                   struct dnsmasq_options *ret)
 {
-    struct reader reader = {.options = ret};
-    char path[PATH_MAX];
+    struct reader reader = {.options = ret,
+                            .root = running_find_root(root, pid),
+                            .directory = running_path(root, pid, "cwd")};
 
     *ret = (struct dnsmasq_options){0};
-    (void)snprintf(reader.directory, sizeof(reader.directory), "%s/proc/%ld/cwd", root, pid);
-    (void)snprintf(reader.root, sizeof(reader.root), "%s/proc/%ld/root", root, pid);
-    if (access(reader.root, X_OK) < 0) /* following that link takes privileges */
-        (void)snprintf(reader.root, sizeof(reader.root), "%s", root);
-    (void)snprintf(path, sizeof(path), "%s/proc/%ld/cmdline", root, pid);
-    read_command_line(&reader, path);
+    read_command_line(&reader, root, pid);
     if (!reader.has_conf_file)
         queue_file(&reader, default_file(&reader, name));
     read_queued_files(&reader);
@@ -353,8 +345,8 @@ void dnsmasq_options_read_installed(const char *root, struct dnsmasq_options *re
     struct reader reader = {.options = ret};
 
     *ret = (struct dnsmasq_options){0};
-    (void)snprintf(reader.root, sizeof(reader.root), "%s", root);
-    (void)snprintf(reader.directory, sizeof(reader.directory), "%s", root);
+    (void)snprintf(reader.root.text, sizeof(reader.root.text), "%s", root);
+    reader.directory = reader.root;
     queue_file(&reader, DEFAULT_FILE);
     add_directory(&reader, &directory);
     read_queued_files(&reader);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "servers/running.h"
 
+#include "common/array.h"
 #include "common/number.h"
 #include "host/proc.h"
 #include "text/textfile.h"
@@ -15,59 +16,88 @@
 
 #define TEXT_BYTES 256
 #define KEEPALIVED "keepalived"
+#define SELF       (-1L) /* in place of a pid */
 
 /* --- processes --- */
 
-/* Reads the beginning of one of a process's files, or "". */
-static void read_start(const char *root, const char *pid, const char *name,
-                       char ret[static TEXT_BYTES])
+struct proc_path running_path(const char *root, long pid, const char *name)
 {
-    char path[PATH_MAX];
+    struct proc_path ret;
 
-    (void)snprintf(path, sizeof(path), "%s/proc/%s/%s", root, pid, name);
-    (void)textfile_read(path, 0, ret, TEXT_BYTES);
+    if (pid == SELF)
+        (void)snprintf(ret.text, sizeof(ret.text), "%s/proc/self/%s", root, name);
+    else
+        (void)snprintf(ret.text, sizeof(ret.text), "%s/proc/%ld/%s", root, pid, name);
+    return ret;
 }
 
-static bool read_link(const char *root, const char *pid, const char *name,
-                      char ret[static TEXT_BYTES])
+struct proc_path running_find_root(const char *root, long pid)
 {
-    char path[PATH_MAX];
+    struct proc_path ret = running_path(root, pid, "root");
 
-    (void)snprintf(path, sizeof(path), "%s/proc/%s/%s", root, pid, name);
-    const ssize_t length = readlink(path, ret, TEXT_BYTES - 1);
+    if (access(ret.text, X_OK) < 0)
+        (void)snprintf(ret.text, sizeof(ret.text), "%s", root);
+    return ret;
+}
+
+int64_t running_read_status(const char *root, long pid, const char *key, unsigned base)
+{
+    char text[8192];
+
+    (void)textfile_read(running_path(root, pid, "status").text, 0, text, sizeof(text));
+    const char *line = strstr(text, key);
+
+    return line != NULL ? number_leading(line + strlen(key), base) : -1;
+}
+
+void running_read_command_line(const char *root, long pid, struct command_line *ret)
+{
+    const ssize_t length =
+        textfile_read(running_path(root, pid, "cmdline").text, 0, ret->text, sizeof(ret->text));
+    size_t count = 0;
+
+    for (ssize_t at = 0; at < length && count + 1 < ARRAY_SIZE(ret->words);
+         at += (ssize_t)strlen(ret->text + at) + 1)
+        ret->words[count++] = ret->text + at;
+    ret->words[count] = NULL;
+    ret->count = (int)count;
+}
+
+static bool read_link(const char *root, long pid, const char *name, char ret[static TEXT_BYTES])
+{
+    const ssize_t length = readlink(running_path(root, pid, name).text, ret, TEXT_BYTES - 1);
+
     ret[length > 0 ? length : 0] = '\0';
     return length > 0;
 }
 
 /* Returns an inode that identifies the process's network namespace, or 0. Unlike the link to the
  * namespace, this is not reserved for the process's owner. */
-static ino_t find_network_inode(const char *root, const char *pid)
+static ino_t find_network_inode(const char *root, long pid)
 {
-    char path[PATH_MAX];
     struct stat status;
 
-    (void)snprintf(path, sizeof(path), "%s/proc/%s/net/dev", root, pid);
-    return stat(path, &status) == 0 ? status.st_ino : 0;
+    return stat(running_path(root, pid, "net/dev").text, &status) == 0 ? status.st_ino : 0;
 }
 
 /* An exiting process still has a name, but no namespace. */
-bool running_shares_network(const char *root, const char *pid)
+bool running_shares_network(const char *root, long pid)
 {
     char ours[TEXT_BYTES];
     char theirs[TEXT_BYTES];
 
-    if (!read_link(root, "self", "ns/net", ours))
+    if (!read_link(root, SELF, "ns/net", ours))
         return true;
     if (!read_link(root, pid, "ns/net", theirs))
-        return errno != ENOENT && find_network_inode(root, pid) == find_network_inode(root, "self");
+        return errno != ENOENT && find_network_inode(root, pid) == find_network_inode(root, SELF);
     return strcmp(ours, theirs) == 0;
 }
 
-static bool is_dead(const char *root, const char *pid)
+static bool is_dead(const char *root, long pid)
 {
     char text[TEXT_BYTES];
 
-    read_start(root, pid, "status", text);
+    (void)textfile_read(running_path(root, pid, "status").text, 0, text, sizeof(text));
     const char *state = strstr(text, "State:\t");
     return state != NULL && strchr("ZX", state[strlen("State:\t")]) != NULL;
 }
@@ -95,7 +125,7 @@ bool running_is_keepalived_program(const char *path)
 }
 
 /* keepalived can rename its processes with process_name, so its program counts too. */
-static bool is_wanted(const char *root, const char *pid, const char *name, const char *wanted)
+static bool is_wanted(const char *root, long pid, const char *name, const char *wanted)
 {
     char path[TEXT_BYTES];
 
@@ -105,17 +135,18 @@ static bool is_wanted(const char *root, const char *pid, const char *name, const
            (read_link(root, pid, "exe", path) && running_is_keepalived_program(path));
 }
 
-static bool visit_if_named(void *arg, const char *pid)
+static bool visit_if_named(void *arg, const char *number)
 {
     const struct search *search = arg;
+    const long pid = (long)number_leading(number, 10);
     char name[TEXT_BYTES];
 
-    read_start(search->root, pid, "comm", name);
+    (void)textfile_read(running_path(search->root, pid, "comm").text, 0, name, sizeof(name));
     name[strcspn(name, "\n")] = '\0';
     for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
         if (is_wanted(search->root, pid, name, *wanted) && !is_dead(search->root, pid) &&
             running_shares_network(search->root, pid))
-            search->visit(search->arg, (long)number_leading(pid, 10), *wanted);
+            search->visit(search->arg, pid, *wanted);
     return true;
 }
 

@@ -41,6 +41,14 @@ static void assert_found(const struct patient *patient, long pid, const char *wa
     assert_string_equal(options.file, wanted);
 }
 
+static struct survey survey_process(const struct patient *patient, long pid)
+{
+    struct daemon_options options;
+
+    daemons_read_options(patient->root, pid, &options);
+    return survey_keepalived(&options, &patient->doctor.conf);
+}
+
 static void test_a_package_ignores_the_files_of_other_builds(void **state)
 {
     const struct patient *patient = *state;
@@ -73,7 +81,7 @@ static void test_the_snap_prefers_its_prefix(void **state)
     lay(patient, USUAL, "");
     lay(patient, SNAP, OURS(""));
     assert_found(patient, 0, SNAP);
-    assert_true(survey_keepalived(patient->root, 0, &patient->doctor.conf).has_vip);
+    assert_true(survey_process(patient, 0).has_vip);
     lay(patient, USUAL, OURS(""));
     lay(patient, "/var/snap/keepalived/current", "");
     assert_found(patient, 0, SNAP);
@@ -156,9 +164,9 @@ static void test_the_includes_of_a_container_are_its_own(void **state)
     lay(patient, "/etc/keepalived/host/a.conf", OURS(""));
     lay(patient, "/proc/812/root" USUAL,
         "include /etc/keepalived/host/*.conf\ninclude ${_PWD}/own/*.conf\n");
-    assert_false(survey_keepalived(patient->root, PID, &patient->doctor.conf).has_vip);
+    assert_false(survey_process(patient, PID).has_vip);
     lay(patient, "/proc/812/root/etc/keepalived/own/a.conf", OURS(""));
-    assert_true(survey_keepalived(patient->root, PID, &patient->doctor.conf).has_vip);
+    assert_true(survey_process(patient, PID).has_vip);
 }
 
 static void test_the_name_of_the_program_counts_if_its_link_is_hidden(void **state)
@@ -179,7 +187,7 @@ static void test_the_name_of_the_program_counts_if_its_link_is_hidden(void **sta
 static struct survey survey_of(const struct patient *patient, const char *text)
 {
     lay(patient, USUAL, text);
-    return survey_keepalived(patient->root, 0, &patient->doctor.conf);
+    return survey_process(patient, 0);
 }
 
 static void test_the_timers_are_the_longest_of_the_instances_with_our_vips(void **state)

@@ -5,19 +5,6 @@
 #include <limits.h>
 #include <stdbool.h>
 
-/* The parent process of a keepalived. */
-struct daemon {
-    long pid;
-    bool is_in_unit;     /* in keepalived's unit, or that of its snap */
-    bool is_trusted;     /* root runs it, or the user of that unit */
-    bool shares_network; /* it runs in this network namespace */
-};
-
-/* Calls `visit` for each daemon that is trusted or may add addresses. A program that any user has
- * merely named keepalived is neither. */
-typedef void daemons_visitor(void *arg, const struct daemon *daemon);
-void daemons_visit(daemons_visitor *visit, void *arg);
-
 struct daemon_options {
     char root[PATH_MAX];  /* leads to the directory that the process sees as / */
     char file[PATH_MAX];  /* its configuration, as an absolute path below `root`; may not exist */
@@ -27,12 +14,23 @@ struct daemon_options {
     bool keeps_addresses; /* --dont-release-vrrp */
 };
 
+/* The parent process of a keepalived. */
+struct daemon {
+    long pid;
+    bool is_in_unit;     /* in keepalived's unit, or that of its snap */
+    bool shares_network; /* it runs in this network namespace */
+    int rank;            /* how surely vipgossip is to replace this one; 0 if it is not */
+    struct daemon_options options;
+};
+
+/* Calls `visit` for each daemon that root or the user of keepalived's unit runs, or that may add
+ * addresses. A program that any user has merely named keepalived is none of these. */
+typedef void daemons_visitor(void *arg, const struct daemon *daemon);
+void daemons_visit(daemons_visitor *visit, void *arg);
+
 /* Reads the options of the process `pid`, or the defaults of the installed keepalived if `pid` is
  * 0. `root` precedes each path that is opened, and is "" except in tests. */
 void daemons_read_options(const char *root, long pid, struct daemon_options *ret);
 
 /* Returns true if `path` is the same file as the configuration that the process sees. */
 bool daemons_has_file(const struct daemon_options *options, const char *path);
-
-/* Returns how surely this is the keepalived that vipgossip is to replace, or 0 if it is not. */
-int daemons_rank(const struct daemon *daemon, const struct daemon_options *options);

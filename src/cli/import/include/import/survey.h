@@ -3,6 +3,7 @@
 #pragma once
 
 #include "conf/conf.h"
+#include "import/daemons.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -27,8 +28,8 @@ struct survey {
     int64_t delay_after_boot_ms; /* vrrp_delay_after_boot, counted from the kernel's boot */
 };
 
-/* Reads the configuration that daemons_read_options() finds for these arguments. */
-struct survey survey_keepalived(const char *root, long pid, const struct conf *conf);
+/* Reads the configuration of a keepalived with these options. */
+struct survey survey_keepalived(const struct daemon_options *options, const struct conf *conf);
 
 /* Returns true if keepalived balances load, and certainly manages no VIP of ours. */
 bool survey_only_balances(struct survey survey);

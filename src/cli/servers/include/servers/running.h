@@ -7,6 +7,28 @@
 
 #include "conf/conf.h"
 
+struct proc_path {
+    char text[512];
+};
+
+/* Returns the path of one of a process's files. */
+struct proc_path running_path(const char *root, long pid, const char *name);
+
+/* Returns what leads to the directory that the process sees as /. Only its owner may follow that
+ * link, so other users assume that it sees their files. */
+struct proc_path running_find_root(const char *root, long pid);
+
+/* Returns the first number after `key` in a process's status, or -1. */
+int64_t running_read_status(const char *root, long pid, const char *key, unsigned base);
+
+struct command_line {
+    char text[64 * 1024];
+    char *words[4096]; /* point into `text`, and end with NULL */
+    int count;
+};
+
+void running_read_command_line(const char *root, long pid, struct command_line *ret);
+
 /* Calls `visit` for each live process that has one of the `names`, a list that ends with NULL.
  * "keepalived" also stands for the other names under which that program runs. */
 typedef void running_visit_process(void *arg, long pid, const char *name);
@@ -17,7 +39,7 @@ void running_each_process(const char *root, const char *const *names, running_vi
 bool running_is_keepalived_program(const char *path);
 
 /* Returns true if the process is in this network namespace. */
-bool running_shares_network(const char *root, const char *pid);
+bool running_shares_network(const char *root, long pid);
 
 /* A line of /proc/net/udp. */
 struct udp_socket {

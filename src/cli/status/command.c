@@ -16,8 +16,6 @@
  *   problems_egress      rules about the label vipgossip.egress
  *   problems_conflict    rules about conflicts over an address or a name
  *   problems_redundancy  rules about the next failover
- *   problems_notify      the rule about notify scripts that could not run
- *   problems_webhook     the rule about undelivered messages
  *   problems_weight      the remedy for a failed check with a weight
  *   problems_outage      remedies for an outage; verdicts that no rule explains
  *   problems_view        records a problem; what all rules share
@@ -28,8 +26,7 @@
  *   advice               remedies that fit how the daemon is run
  *   peer                 classifies another node
  *   pool                 the addresses of pools
- *   snapshot             fetches and parses the daemon's status
- *   snapshot_lookup      lookups in the parsed status
+ *   snapshot             fetches and parses the daemon's status; lookups in it
  */
 #include "status/command.h"
 #include "base/strays.h"

@@ -6,14 +6,13 @@
 #include "common/array.h"
 #include "problems/problems_conflict.h"
 #include "problems/problems_node.h"
-#include "problems/problems_notify.h"
 #include "problems/problems_outage.h"
 #include "problems/problems_pool.h"
 #include "problems/problems_redundancy.h"
 #include "problems/problems_view.h"
 #include "problems/problems_vip.h"
-#include "problems/problems_webhook.h"
 #include "problems/problems_weight.h"
+#include "script/script.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
 
@@ -179,6 +178,50 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
     }
 }
 
+/* Reports a notify script that could not run. If it should have started a service, clients are not
+ * served although the VIP has a holder. */
+static void report_notify_fault(const struct view *view, const struct snapshot_notify *fault)
+{
+    const char *detail = snapshot_text_or(fault->detail, "");
+    const struct advice_text restart = advice_restart(view->facts, view->self);
+
+    problems_add(view, WARNING("notify_not_run"), "notify script %s (%s, VIP %s) %s on %s%s%s",
+                 fault->script, fault->state, fault->vip,
+                 fault->started ? "failed without its user" : "could not run", view->self,
+                 detail[0] != '\0' ? ": " : "", detail);
+    if (!fault->started) {
+        problems_remedy(view, "fix the cause, then %s to repeat the call", restart.text);
+        problems_refer(view, "; ", view->self, " to see the fix");
+    } else if (view->facts->container) {
+        problems_remedy(view,
+                        "make the script work without privileges, because `user` has no effect in "
+                        "a container; then %s",
+                        restart.text);
+    } else if (view->facts->lacks_units) {
+        problems_remedy(view,
+                        "make the script work without privileges, because `user` needs vipgossip's "
+                        "systemd units; then %s",
+                        restart.text);
+    } else {
+        problems_remedy(view, "run '" SCRIPT_ENABLE "' on %s, then %s to repeat the call",
+                        view->self, restart.text);
+    }
+}
+
+/* A receiver may restart, or move with the VIP that it is behind. */
+#define WEBHOOK_FAILING_MIN_MS 30000
+
+/* Reports a webhook that keeps failing, because an outage would then go unreported. */
+static void judge_webhook(const struct view *view, const struct snapshot_webhook *webhook)
+{
+    if (webhook->error == NULL || webhook->failing_ms < WEBHOOK_FAILING_MIN_MS)
+        return;
+    problems_add(view, WARNING("webhook_failing"), "the webhook on %s cannot deliver messages: %s",
+                 view->self, webhook->error);
+    problems_remedy(view, "check the receiver and the URL; %s to try again and see the reply",
+                    advice_run(view->facts, RUN_TOOL("message"), view->facts->node).text);
+}
+
 /* Reports nodes that are managers of different Docker Swarms. The newest report on the swarm is
  * chosen by its Raft log index, and the indexes of two swarms are not comparable. */
 static void judge_swarm(const struct view *view, const struct snapshot_list *split)
@@ -265,7 +308,8 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     /* Within a severity, causes come before the VIPs that they affect. */
     EACH_CHECK (check, facts)
         judge_check(&view, check);
-    problems_find_notify(&view);
+    for (size_t i = 0; i < facts->notify_faults_count; i++)
+        report_notify_fault(&view, &facts->notify_faults[i]);
     EACH_NODE (node, facts)
         problems_find_health(&view, node);
     problems_find_duplicate(&view);
@@ -285,7 +329,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     judge_reload(&view, &facts->reload);
     problems_find_redundancy(&view);
     problems_find_weakness(&view);
-    problems_find_webhook(&view);
+    judge_webhook(&view, &facts->webhook);
     problems_each_vip(&view, problems_find_unexplained);
     merge_equal(ret->critical);
     merge_equal(ret->warnings);

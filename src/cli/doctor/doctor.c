@@ -327,15 +327,13 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
     json_decref(whole);
 }
 
-static void print_remedy(const char *text, size_t length, FILE *out)
+static void print_remedy(const struct doctor_line *line, struct doctor_span remedy, FILE *out)
 {
-    char *whole = NULL;
+    const char *text = line->remedy + remedy.start;
 
-    if (asprintf(&whole, "%*sFix: %c%.*s\n", RESULT_WIDTH, "", toupper((unsigned char)text[0]),
-                 (int)length - 1, text + 1) >= 0) {
-        wrap_print(out, whole);
-        free(whole);
-    }
+    if (line->remedy[0] != '\0' && remedy.start < remedy.end)
+        wrap_print(out, "%*sFix: %c%.*s", RESULT_WIDTH, "", toupper((unsigned char)text[0]),
+                   (int)(remedy.end - remedy.start) - 1, text + 1);
 }
 
 static void print_result(enum doctor_result result, FILE *out)
@@ -352,7 +350,6 @@ static void print_findings(const char *name, const struct doctor_line *line, FIL
 {
     for (unsigned i = 0; i < line->finding_count; i++) {
         const struct doctor_span detail = line->findings[i].detail;
-        const struct doctor_span remedy = line->findings[i].remedy;
         char text[sizeof(line->detail) + sizeof("  ")];
 
         (void)snprintf(text, sizeof(text), "  %.*s", (int)(detail.end - detail.start),
@@ -360,8 +357,7 @@ static void print_findings(const char *name, const struct doctor_line *line, FIL
         print_result(line->result, out);
         (void)fprintf(out, "%-*s", NAME_WIDTH, name);
         wrap_hanging(out, RESULT_WIDTH + NAME_WIDTH, text);
-        if (line->remedy[0] != '\0' && remedy.start < remedy.end)
-            print_remedy(line->remedy + remedy.start, remedy.end - remedy.start, out);
+        print_remedy(line, line->findings[i].remedy, out);
     }
     if (line->finding_count == 0) {
         print_result(line->result, out);
@@ -459,11 +455,9 @@ static void print_errors(const struct doctor_line *line, FILE *err)
 {
     for (unsigned i = 0; i < line->finding_count; i++) {
         const struct doctor_span detail = line->findings[i].detail;
-        const struct doctor_span remedy = line->findings[i].remedy;
 
         cli_error(err, "%.*s", (int)(detail.end - detail.start), line->detail + detail.start);
-        if (remedy.start < remedy.end)
-            print_remedy(line->remedy + remedy.start, remedy.end - remedy.start, err);
+        print_remedy(line, line->findings[i].remedy, err);
     }
 }
 

@@ -177,11 +177,6 @@ static size_t word_length(const char *text)
     return length + strcspn(text + length, " \n");
 }
 
-void wrap_print(FILE *out, const char *text)
-{
-    wrap_continue(out, 0, text);
-}
-
 /* Returns the indent of a line that starts with a word of this length. A long command or path gets
  * a smaller indent if it then fits on the line. */
 static size_t indent_for(struct wrap_layout layout, size_t length)
@@ -191,8 +186,8 @@ static size_t indent_for(struct wrap_layout layout, size_t length)
                : layout.indent;
 }
 
-/* Prints `text` up to the end of its line, and returns that end. */
-static const char *wrap_line(FILE *out, struct wrap_layout layout, size_t used, const char *text)
+/* Ends a line of `used` columns with `text`. */
+static void wrap_line(FILE *out, struct wrap_layout layout, size_t used, const char *text)
 {
     for (size_t length; (length = word_length(text)) > 0; text += length) {
         const size_t spaces = strspn(text, " ");
@@ -204,19 +199,30 @@ static const char *wrap_line(FILE *out, struct wrap_layout layout, size_t used, 
         (void)fwrite(text + skip, 1, length - skip, out);
         used = (skip > 0 ? indent : used) + length - skip;
     }
-    return text;
+    (void)fputc('\n', out);
 }
 
 void wrap_continue(FILE *out, size_t used, const char *text)
 {
-    struct wrap_layout layout = {.columns = wrap_columns(out)};
+    const struct wrap_layout layout = {.indent = strspn(text, " ") + WRAP_INDENT,
+                                       .columns = wrap_columns(out)};
 
-    for (; *text != '\0'; used = 0) {
-        layout.indent = strspn(text, " ") + WRAP_INDENT;
-        text = wrap_line(out, layout, used, text);
-        if (*text == '\n')
-            (void)fputc(*text++, out);
-    }
+    wrap_line(out, layout, used, text);
+}
+
+void wrap_print(FILE *out, const char *format, ...)
+{
+    va_list arguments;
+    char *text = NULL;
+
+    va_start(arguments, format);
+    const int length = vasprintf(&text, format, arguments);
+    va_end(arguments);
+    if (length < 0)
+        return;
+    utf8_clean(text);
+    wrap_continue(out, 0, text);
+    free(text);
 }
 
 void wrap_hanging(FILE *out, size_t used, const char *text)
@@ -224,8 +230,7 @@ void wrap_hanging(FILE *out, size_t used, const char *text)
     const struct wrap_layout layout = {.indent = used + strspn(text, " "),
                                        .columns = wrap_columns(out)};
 
-    (void)wrap_line(out, layout, used, text);
-    (void)fputc('\n', out);
+    wrap_line(out, layout, used, text);
 }
 
 /* Returns how many bytes of `text` go on a line with room for `room`. A quotation or a word is

@@ -44,7 +44,6 @@
 #include "text/utf8.h"
 
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -83,23 +82,6 @@ static void print_json(const json_t *facts, const struct style *style)
     (void)fputc('\n', style->out);
 }
 
-/* Prints one sentence, wrapped to fit the terminal. */
-__attribute__((format(printf, 2, 3))) static void print_prose(FILE *out, const char *format, ...)
-{
-    va_list arguments;
-    char *text = NULL;
-
-    va_start(arguments, format);
-    const int length = vasprintf(&text, format, arguments);
-    va_end(arguments);
-    if (length < 0)
-        return;
-    utf8_clean(text);
-    wrap_print(out, text);
-    (void)fputc('\n', out);
-    free(text);
-}
-
 /* Prints a line such as "WARNING: node swarm-2 is dead". */
 static void print_headline(const struct style *style, enum status status, const char *sentence)
 {
@@ -112,7 +94,6 @@ static void print_headline(const struct style *style, enum status status, const 
         utf8_clean(clean);
     wrap_continue(style->out, strlen(word) + strlen(": "),
                   snapshot_text_or(clean, "out of memory"));
-    (void)fputc('\n', style->out);
     free(clean);
 }
 
@@ -164,7 +145,7 @@ static void print_holders(const struct snapshot *facts, FILE *line)
 
     if (facts->starting && held == 0) {
         (void)fprintf(line, "%s waits for its peers before it claims a VIP",
-                      snapshot_text_or(facts->node, "this node"));
+                      snapshot_own_name(facts));
     } else if (count > VIPS_NAMED_MAX) {
         (void)fprintf(line, "%zu of %zu VIPs held", held, count);
     } else if (count == 0 && facts->vips_count > 0) {
@@ -314,8 +295,7 @@ static void print_pools(const struct snapshot *facts, const struct style *style)
     table_deinit(&table);
     pool_print_egress(facts, style->out);
     if (rows > 0 || ranges.text[0] != '\0') {
-        print_prose(style->out, "Free addresses: %s",
-                    ranges.text[0] != '\0' ? ranges.text : "none");
+        wrap_print(style->out, "Free addresses: %s", ranges.text[0] != '\0' ? ranges.text : "none");
         (void)fputc('\n', style->out);
     }
 }
@@ -482,7 +462,7 @@ static void print_problems(const struct style *style, enum status status, const 
         if (json_is_true(json_object_get(problem, "folded")))
             continue;
         print_headline(style, status, json_field_text_or(problem, "text", "?"));
-        print_prose(style->out, "  Fix: %s", json_field_text_or(problem, "remedy", "?"));
+        wrap_print(style->out, "  Fix: %s", json_field_text_or(problem, "remedy", "?"));
     }
 }
 
@@ -495,9 +475,9 @@ static void print_text(const struct snapshot *facts, const struct problems *prob
         print_ok(facts, style);
     status_print_notes(facts, style->out);
     advice_print_footnote(facts, style->out);
-    print_prose(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.",
-                snapshot_text_or(facts->cluster, "-"), snapshot_text_or(facts->node, "this host"),
-                snapshot_text_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
+    wrap_print(style->out, "Cluster %s as seen by %s, vipgossipd %s, up %s.",
+               snapshot_text_or(facts->cluster, "-"), snapshot_text_or(facts->node, "this host"),
+               snapshot_text_or(facts->version, "-"), duration_from_ms(facts->uptime_ms).text);
     (void)fputc('\n', style->out);
     print_vips(facts, style);
     print_pools(facts, style);

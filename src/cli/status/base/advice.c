@@ -388,7 +388,7 @@ static void advise_renaming(const struct snapshot *facts, const char *host, cons
 struct diagnosis refusal_of_self(const struct snapshot *facts)
 {
     const struct snapshot_refusal *refusal = &facts->refused_by;
-    const char *self = snapshot_text_or(facts->node, "this node");
+    const char *self = snapshot_own_name(facts);
     const char *other = refusal->name;
     struct diagnosis ret;
 
@@ -425,7 +425,7 @@ struct diagnosis refusal_of_self(const struct snapshot *facts)
 struct diagnosis refusal_of_other(const struct snapshot *facts,
                                   const struct snapshot_refusal *refusal)
 {
-    const char *self = snapshot_text_or(facts->node, "this node");
+    const char *self = snapshot_own_name(facts);
     const char *other = refusal->name;
     const char *address = snapshot_first(&refusal->addresses);
     struct diagnosis ret;

@@ -291,7 +291,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
 {
     struct view view = {
         .facts = facts,
-        .self = snapshot_text_or(facts->node, "this node"),
+        .self = snapshot_own_name(facts),
         .problems = ret,
     };
 

@@ -137,7 +137,7 @@ static void assert_wrapped(const char *text, const char *expected)
     FILE *out = fmemopen(printed, sizeof(printed), "w");
 
     assert_non_null(out);
-    wrap_print(out, text);
+    wrap_print(out, "%s", text);
     assert_int_equal(fclose(out), 0);
     assert_string_equal(printed, expected);
 }
@@ -145,14 +145,15 @@ static void assert_wrapped(const char *text, const char *expected)
 static void test_prose_is_wrapped_for_a_terminal_but_a_command_stays_whole(void **state)
 {
     static const char text[] = "  Fix: check the node's cable, then run 'ip link set eth0 up' on "
-                               "it, and wait for a while\n\nNote: a\n";
+                               "it, and wait for a while";
 
     (void)state;
     assert_int_equal(setenv("COLUMNS", "44", 1), 0);
     assert_wrapped(text, "  Fix: check the node's cable, then run\n       'ip link set eth0 up' on "
-                         "it, and\n       wait for a while\n\nNote: a\n");
+                         "it, and\n       wait for a while\n");
     assert_int_equal(unsetenv("COLUMNS"), 0);
-    assert_wrapped(text, text);
+    assert_wrapped(text, "  Fix: check the node's cable, then run 'ip link set eth0 up' on it, and "
+                         "wait for a while\n");
 }
 
 static void test_a_command_with_escaped_characters_stays_whole(void **state)
@@ -160,10 +161,10 @@ static void test_a_command_with_escaped_characters_stays_whole(void **state)
     (void)state;
     assert_int_equal(setenv("COLUMNS", "44", 1), 0);
     assert_wrapped("Run 'chown root /srv/it\\'s && chmod go-w /srv/it\\'s' there",
-                   "Run 'chown root /srv/it\\'s && chmod go-w /srv/it\\'s'\n     there");
+                   "Run 'chown root /srv/it\\'s && chmod go-w /srv/it\\'s'\n     there\n");
     assert_wrapped("Run 'chmod go-w /srv/a\\\\' there, and then wait for a while",
-                   "Run 'chmod go-w /srv/a\\\\' there, and then\n     wait for a while");
-    assert_wrapped("Run 'a \\\nb 'c \\", "Run 'a \\\nb 'c \\");
+                   "Run 'chmod go-w /srv/a\\\\' there, and then\n     wait for a while\n");
+    assert_wrapped("Run 'a \\\nb 'c \\", "Run 'a \\?b 'c \\\n");
     assert_int_equal(unsetenv("COLUMNS"), 0);
 }
 
@@ -172,7 +173,7 @@ static void test_code_in_braces_stays_whole(void **state)
     (void)state;
     assert_int_equal(setenv("COLUMNS", "44", 1), 0);
     assert_wrapped("add(function() { if (is_ours) return polkit.Result.YES; });",
-                   "add(function()\n     { if (is_ours) return polkit.Result.YES; });");
+                   "add(function()\n     { if (is_ours) return polkit.Result.YES; });\n");
     assert_int_equal(unsetenv("COLUMNS"), 0);
 }
 

@@ -54,13 +54,12 @@ void table_deinit(struct table *table);
  * whole: in a pipe or file, or on a terminal that is too narrow to be of use. */
 size_t wrap_columns(FILE *out);
 
-/* Prints whole lines of prose. On a terminal, or if COLUMNS is set, long ones are wrapped and
- * indented. Text in single quotes or braces is never broken, so that it can be copied. */
-void wrap_print(FILE *out, const char *text);
-/* Does the same on a line that already has `used` characters. */
+/* Prints a line of prose, without control characters. On a terminal, or if COLUMNS is set, it is
+ * wrapped and indented. Text in single quotes or braces is never broken, so it can be copied. */
+void wrap_print(FILE *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Ends a line of `used` columns with `text`, which has no newline, and wraps it likewise. */
 void wrap_continue(FILE *out, size_t used, const char *text);
-/* Ends a line of `used` columns with `text`, which has no newline. Further lines are aligned with
- * the first word of `text`. */
+/* Does the same, but aligns further lines with the first word of `text`. */
 void wrap_hanging(FILE *out, size_t used, const char *text);
 
 #define HELP_COLUMNS 80 /* help looks the same on every terminal, and in a pager */

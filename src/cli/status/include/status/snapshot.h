@@ -179,6 +179,8 @@ const struct snapshot_node *snapshot_node(const struct snapshot *snapshot, const
 const struct snapshot_node *snapshot_self(const struct snapshot *snapshot);
 struct snapshot_entry snapshot_entry(const struct snapshot_map *map, const char *name);
 
+/* Returns the name of this node, or "this node" if it has none yet. */
+const char *snapshot_own_name(const struct snapshot *snapshot);
 /* Returns true if `name` is the VIP's name, or another spelling of a pool's address. */
 bool snapshot_vip_is(const struct snapshot_vip *vip, const char *name);
 /* Returns true for a pool's address that no container requests and no node holds. */

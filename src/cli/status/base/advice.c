@@ -277,8 +277,7 @@ const char *advice_configuration(const struct snapshot *facts)
                : snapshot_text_or(facts->config_file, "vipgossip.conf");
 }
 
-/* Prefers a VIP that has the default lease. */
-static const struct snapshot_vip *find_quorum(const struct snapshot *facts)
+const struct snapshot_vip *advice_find_quorum(const struct snapshot *facts)
 {
     const struct snapshot_vip *ret = NULL;
 
@@ -294,13 +293,13 @@ int advice_interval_s(const struct snapshot *facts, int64_t rtt_us)
     const int seconds = (int)(rtt_us / 500000 + 1);
     const int most = (int)(CONF_LEASE_MAX_NS / 4 / NS_PER_S); /* the default lease is 4 intervals */
 
-    return find_quorum(facts) != NULL && seconds > most ? most : seconds;
+    return advice_find_quorum(facts) != NULL && seconds > most ? most : seconds;
 }
 
 /* In mode quorum a longer interval means a longer lease, which a reload refuses. */
 struct advice_text advice_apply_interval(const struct snapshot *facts)
 {
-    if (find_quorum(facts) != NULL)
+    if (advice_find_quorum(facts) != NULL)
         return advice_format("remove any `lease` shorter than three intervals; then check "
                              "with %s, stop all daemons, and start them",
                              advice_quote(facts, RUN_DAEMON("-t"), ADVICE_HERE).text);
@@ -311,24 +310,24 @@ struct advice_text advice_apply_interval(const struct snapshot *facts)
  * of one that is set, and setting that same length needs only a reload [SPEC R140]. */
 struct advice_text advice_for_stalls(const struct snapshot *facts)
 {
-    const struct snapshot_vip *quorum = find_quorum(facts);
-    struct advice_text ret = {"consider `realtime = true` or a longer `pause_tolerance`"};
+    const struct snapshot_vip *quorum = advice_find_quorum(facts);
 
     if (facts->environment)
-        (void)snprintf(ret.text, sizeof(ret.text), "consider a longer %s",
-                       quorum != NULL
-                           ? "VIPGOSSIP_INTERVAL, for which all daemons must be stopped at once"
+        return advice_format(
+            "consider a longer %s",
+            quorum != NULL ? "VIPGOSSIP_INTERVAL, for which all daemons must be stopped at once"
                            : "VIPGOSSIP_PAUSE_TOLERANCE");
-    else if (quorum != NULL && quorum->votes.default_lease_ms > 0)
-        (void)snprintf(ret.text, sizeof(ret.text),
-                       "consider `realtime = true`, or `lease = \"%dms\"` in %s %s on every node, "
-                       "which needs only a reload",
-                       (int)quorum->votes.default_lease_ms, quorum->pool != NULL ? "pool" : "VIP",
-                       snapshot_text_or(quorum->pool, quorum->name));
-    else if (quorum != NULL)
-        ret = (struct advice_text){"consider `realtime = true`, or a longer `lease`, for which all "
-                                   "daemons must be stopped at once"};
-    return ret;
+    if (quorum != NULL && quorum->votes.default_lease_ms > 0)
+        return advice_format(
+            "consider `realtime = true`, or `lease = \"%dms\"` in %s %s on every node, "
+            "which needs only a reload",
+            (int)quorum->votes.default_lease_ms, quorum->pool != NULL ? "pool" : "VIP",
+            snapshot_text_or(quorum->pool, quorum->name));
+    if (quorum != NULL)
+        return (struct advice_text){
+            "consider `realtime = true`, or a longer `lease`, for which all "
+            "daemons must be stopped at once"};
+    return (struct advice_text){"consider `realtime = true` or a longer `pause_tolerance`"};
 }
 
 static struct advice_text advise_making_room(const struct snapshot *facts, const char *node)
@@ -337,36 +336,28 @@ static struct advice_text advise_making_room(const struct snapshot *facts, const
                          advice_run(facts, RUN_TOOL("forget NODE"), node).text);
 }
 
-/* Advises adding a node section for `host`. It must replace any section of that name, because the
- * daemon does not start with duplicates. */
-static void advise_section(const struct snapshot *facts, const struct snapshot_refusal *host,
-                           struct diagnosis *ret)
+/* Advises listing `host`. Its node section must replace any other of that name, because the daemon
+ * does not start with duplicates. */
+static struct advice_text advise_listing(const struct snapshot *facts,
+                                         const struct snapshot_refusal *host)
 {
     const size_t count = host->addresses.count;
     char addresses[256] = "";
 
+    if (facts->environment)
+        return advice_format("add %s=%d to VIPGOSSIP_PEERS on every node that lacks it, and %s",
+                             snapshot_first(&host->addresses), (int)host->priority,
+                             advice_apply(facts, ADVICE_EACH).text);
     for (size_t i = 0; i < count; i++)
         (void)buffer_append(addresses, sizeof(addresses), "%s\"%s\"", i > 0 ? ", " : "",
                             host->addresses.items[i]);
-    ret->remedy =
-        advice_format("add this to %s on every node that lacks it, in place of any other section "
-                      "for %s, and run %s there: "
-                      "node \"%s\" { address = %s%s%s priority = %d }",
-                      advice_configuration(facts), host->name,
-                      advice_quote(facts, RUN_TOOL("reload"), ADVICE_EACH).text, host->name,
-                      count > 1 ? "{" : "", addresses, count > 1 ? "}" : "", (int)host->priority);
-}
-
-static void advise_listing(const struct snapshot *facts, const struct snapshot_refusal *host,
-                           struct diagnosis *ret)
-{
-    if (facts->environment)
-        ret->remedy =
-            advice_format("add %s=%d to VIPGOSSIP_PEERS on every node that lacks it, and %s",
-                          snapshot_first(&host->addresses), (int)host->priority,
-                          advice_apply(facts, ADVICE_EACH).text);
-    else
-        advise_section(facts, host, ret);
+    return advice_format(
+        "add this to %s on every node that lacks it, in place of any other section "
+        "for %s, and run %s there: "
+        "node \"%s\" { address = %s%s%s priority = %d }",
+        advice_configuration(facts), host->name,
+        advice_quote(facts, RUN_TOOL("reload"), ADVICE_EACH).text, host->name, count > 1 ? "{" : "",
+        addresses, count > 1 ? "}" : "", (int)host->priority);
 }
 
 /* Advises renaming a host. The advice is conditional, because only the operator knows which of the
@@ -398,7 +389,7 @@ struct diagnosis refusal_of_self(const struct snapshot *facts)
         const struct snapshot_refusal host = {
             .name = node->name, .addresses = node->addresses, .priority = node->priority};
 
-        advise_listing(facts, &host, &ret);
+        ret.remedy = advise_listing(facts, &host);
     } else if (refusal->why == REFUSED_IS_FULL) {
         ret.problem = advice_format("%s cannot join: the cluster is full, with 64 nodes", self);
         ret.remedy = advise_making_room(facts, other);
@@ -433,10 +424,8 @@ struct diagnosis refusal_of_other(const struct snapshot *facts,
     if (refusal->why == REFUSED_IS_UNLISTED) {
         ret.problem = advice_format("%s at %s has the cluster key, but is not listed on %s", other,
                                     address, self);
-        if (facts->is_file_newer)
-            ret.remedy = advice_apply_changed(facts, facts->config_file);
-        else
-            advise_listing(facts, refusal, &ret);
+        ret.remedy = facts->is_file_newer ? advice_apply_changed(facts, facts->config_file)
+                                          : advise_listing(facts, refusal);
     } else if (refusal->why == REFUSED_IS_FULL) {
         ret.problem = advice_format("%s at %s cannot join: the cluster is full, with 64 nodes",
                                     other, address);

@@ -17,17 +17,13 @@
 #include <stdio.h>
 #include <string.h>
 
-static bool is_mismatched(const struct snapshot_node *node)
-{
-    return peer_state(node) == PEER_OTHER_KEY || peer_state(node) == PEER_OTHER_CLUSTER;
-}
-
 static struct snapshot_list find_mismatched(const struct view *view)
 {
     struct snapshot_list ret = {0};
 
     EACH_NODE (node, view->facts)
-        if (!node->self && is_mismatched(node))
+        if (!node->self &&
+            (peer_state(node) == PEER_OTHER_KEY || peer_state(node) == PEER_OTHER_CLUSTER))
             snapshot_append(&ret, node->name);
     return ret;
 }

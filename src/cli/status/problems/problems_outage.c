@@ -28,7 +28,7 @@ const char *problems_remedy_for_ping(const struct view *view, const struct snaps
     if (!check->error || check->detail == NULL ||
         strncmp(check->detail, IPC_DETAIL_PING, strlen(IPC_DETAIL_PING)) != 0)
         return NULL;
-    if (view->facts->container || view->facts->lacks_units)
+    if (view->facts->lacks_units)
         return ADVICE_NO_PING;
     return ADVICE_NO_PING "; or, under systemd, set the check's `user` and run '" SCRIPT_ENABLE "'";
 }

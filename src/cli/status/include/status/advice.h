@@ -83,6 +83,8 @@ struct advice_text advice_apply_changed(const struct snapshot *facts, const char
 struct advice_text advice_for_key(const struct snapshot *facts, const char *remedy);
 /* Returns "vipgossip.conf", the path given with -c, or "the VIPGOSSIP_ variables". */
 const char *advice_configuration(const struct snapshot *facts);
+/* Returns a VIP in mode quorum, if possible one that has the default lease; or NULL. */
+const struct snapshot_vip *advice_find_quorum(const struct snapshot *facts);
 /* Returns the settings that let a VIP stay on a host that stalls. */
 struct advice_text advice_for_stalls(const struct snapshot *facts);
 /* Advises how to put a longer `interval` into effect. */

@@ -9,11 +9,12 @@
 #include "metrics/metrics.h"
 
 #include "common/array.h"
+#include "ipc/control.h"
 #include "shared/json_field.h"
+#include "shared/query.h"
 #include "status/pool.h"
 #include "status/problems.h"
 
-#include <inttypes.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
@@ -162,22 +163,35 @@ _Static_assert(ARRAY_SIZE(types) == TYPE_COUNT, "a line for each type");
 struct text {
     FILE *out;
     enum metrics_format format;
+    const char *name; /* of the family that is being printed */
+    enum type type;
 };
 
-static void print_head(const struct text *text, const char *name, enum type type, const char *help)
+struct label {
+    const char *name;
+    const char *value;
+};
+
+/* A list of labels, which ends at the first one without a name. */
+#define LABELS(...) ((const struct label[]){__VA_ARGS__, {0}})
+
+/* Begins a family, to which the following samples belong. */
+static void print_head(struct text *text, const char *name, enum type type, const char *help)
 {
     const bool open = text->format == METRICS_OPENMETRICS;
     const char *suffix = open ? "" : types[type].suffix;
 
+    text->name = name;
+    text->type = type;
     (void)fprintf(text->out, "# TYPE vipgossip_%s%s %s\n# HELP vipgossip_%s%s %s\n", name, suffix,
                   open ? types[type].name : types[type].prometheus_name, name, suffix, help);
 }
 
 /* Prints a label. The value is escaped, so that a configured name cannot break out of it. */
-static void print_label(FILE *out, const char *name, const char *value, const char *before)
+static void print_label(FILE *out, const struct label *label, char before)
 {
-    (void)fprintf(out, "%s%s=\"", before, name);
-    for (const char *at = value; *at != '\0'; at++)
+    (void)fprintf(out, "%c%s=\"", before, label->name);
+    for (const char *at = label->value; *at != '\0'; at++)
         if (*at == '\n')
             (void)fputs("\\n", out);
         else if (*at == '"' || *at == '\\')
@@ -185,6 +199,14 @@ static void print_label(FILE *out, const char *name, const char *value, const ch
         else
             (void)fputc(*at, out);
     (void)fputc('"', out);
+}
+
+static void print_sample(const struct text *text, double value, const struct label *labels)
+{
+    (void)fprintf(text->out, "vipgossip_%s%s", text->name, types[text->type].suffix);
+    for (const struct label *label = labels; label->name != NULL; label++)
+        print_label(text->out, label, label == labels ? '{' : ',');
+    (void)fprintf(text->out, "%s %.15g\n", labels->name != NULL ? "}" : "", value);
 }
 
 /* Converts a value to its base unit. Returns false if the value is unknown. */
@@ -206,72 +228,30 @@ static bool value_of(const json_t *fact, enum unit unit, double *ret)
     return true;
 }
 
-/* Prints one sample. Unless `label` is NULL, it is set to the object's name. */
-static void print_sample(FILE *out, const struct family *family, const char *label,
-                         const json_t *object)
+/* Prints the family's sample for one object. Unless `label` is NULL, it is set to its name. */
+static void print_fact(const struct text *text, const struct family *family, const char *label,
+                       const json_t *object)
 {
     const json_t *map = family->part != NULL ? json_object_get(object, family->part) : object;
     double value;
 
-    if (!value_of(json_object_get(map, family->key), family->unit, &value))
-        return;
-    (void)fprintf(out, "vipgossip_%s%s", family->name, family->unit == UNIT_TOTAL ? "_total" : "");
-    if (label != NULL) {
-        print_label(out, label, json_field_text_or(object, "name", "?"), "{");
-        (void)fputc('}', out);
-    }
-    (void)fprintf(out, " %.15g\n", value);
+    if (value_of(json_object_get(map, family->key), family->unit, &value))
+        print_sample(text, value, LABELS({label, json_field_text_or(object, "name", "?")}));
 }
 
 /* Prints each family with one sample per element of `list`; `label` is set to the element's name.
  * If `label` is NULL, `list` is a single object instead. */
-static void print_families(const struct text *text, const struct family *families,
-                           const char *label, const json_t *list)
+static void print_families(struct text *text, const struct family *families, const char *label,
+                           const json_t *list)
 {
     for (const struct family *family = families; family->name != NULL; family++) {
         print_head(text, family->name, family->unit == UNIT_TOTAL ? TYPE_COUNTER : TYPE_GAUGE,
                    family->help);
         if (label == NULL)
-            print_sample(text->out, family, NULL, list);
+            print_fact(text, family, NULL, list);
         for (size_t i = 0; i < json_array_size(list); i++)
-            print_sample(text->out, family, label, json_array_get(list, i));
+            print_fact(text, family, label, json_array_get(list, i));
     }
-}
-
-/* A sample's value, with the name and value of its label. */
-struct labelled {
-    const char *label;
-    const char *name;
-    int64_t value;
-};
-
-/* Prints one sample for each possible state: 1 for the current one, 0 for the others. */
-static void print_states(FILE *out, struct labelled current, const char *const *states, int count)
-{
-    for (int i = 1; i < count; i++) {
-        (void)fprintf(out, "vipgossip_%s_state", current.label);
-        print_label(out, current.label, current.name, "{");
-        (void)fprintf(out, ",vipgossip_%s_state=\"%s\"} %d\n", current.label, states[i],
-                      i == current.value);
-    }
-}
-
-/* Prints a sample with the label "vip" and one other label. */
-static void print_vip_sample(FILE *out, const char *family, const struct snapshot_vip *vip,
-                             struct labelled sample)
-{
-    (void)fprintf(out, "vipgossip_%s", family);
-    print_label(out, "vip", vip->name, "{");
-    print_label(out, sample.label, sample.name, ",");
-    (void)fprintf(out, "} %" PRId64 "\n", sample.value);
-}
-
-static void print_vip_flag(FILE *out, const char *family, const struct snapshot_vip *vip,
-                           bool value)
-{
-    (void)fprintf(out, "vipgossip_%s", family);
-    print_label(out, "vip", vip->name, "{");
-    (void)fprintf(out, "} %d\n", value);
 }
 
 static bool is_unprotected(const struct snapshot_vip *vip)
@@ -285,33 +265,32 @@ static bool is_served(const struct snapshot_vip *vip)
 }
 
 /* A node that cannot tell prints no sample, so that a query gets the answer of those that can. */
-static void print_verdicts(const struct text *text, const struct snapshot *facts)
+static void print_verdicts(struct text *text, const struct snapshot *facts)
 {
     print_head(text, "vip_served", TYPE_GAUGE,
                "1 if clients are served on the VIP, 0 if it is down.");
     EACH_CONFIGURED_VIP (vip, facts)
         if (is_served(vip) || snapshot_equals(vip->verdict, "down"))
-            print_vip_flag(text->out, "vip_served", vip, is_served(vip));
+            print_sample(text, is_served(vip), LABELS({"vip", vip->name}));
     print_head(text, "vip_standby_missing", TYPE_GAUGE,
                "1 if the served VIP is unprotected, other than by design or by a drain.");
     EACH_CONFIGURED_VIP (vip, facts)
         if (is_served(vip))
-            print_vip_flag(text->out, "vip_standby_missing", vip,
-                           is_unprotected(vip) && !vip->verdict_intended);
+            print_sample(text, is_unprotected(vip) && !vip->verdict_intended,
+                         LABELS({"vip", vip->name}));
 }
 
-static void print_holders(const struct text *text, const struct snapshot *facts)
+static void print_holders(struct text *text, const struct snapshot *facts)
 {
     print_head(text, "vip_holder", TYPE_GAUGE, "1 for the node that holds the VIP.");
     EACH_VIP (vip, facts)
         if (vip->holder != NULL)
-            print_vip_sample(text->out, "vip_holder", vip,
-                             (struct labelled){"node", vip->holder, 1});
+            print_sample(text, 1, LABELS({"vip", vip->name}, {"node", vip->holder}));
 }
 
 /* Prints the forwarded connections. Every node knows these counts, but only the holder exports
  * them, so that sums across the cluster are correct. */
-static void print_forwarded(const struct text *text, const struct snapshot *facts)
+static void print_forwarded(struct text *text, const struct snapshot *facts)
 {
     print_head(text, "vip_passed_connections", TYPE_GAUGE,
                "Number of connections that this node forwards to a former holder; 65534 means at "
@@ -320,22 +299,22 @@ static void print_forwarded(const struct text *text, const struct snapshot *fact
         if (vip->state != VIP_IS_HOLDING)
             continue;
         EACH_ENTRY (node, &vip->kept_connections.elsewhere)
-            print_vip_sample(text->out, "vip_passed_connections", vip,
-                             (struct labelled){"node", node->name, node->number});
+            print_sample(text, (double)node->number,
+                         LABELS({"vip", vip->name}, {"node", node->name}));
     }
 }
 
-static void print_foreign_hosts(const struct text *text, const struct snapshot *facts)
+static void print_foreign_hosts(struct text *text, const struct snapshot *facts)
 {
     print_head(text, "vip_conflict", TYPE_GAUGE,
                "Frames seen from another host that uses the VIP, while the conflict lasts.");
     EACH_VIP (vip, facts)
         if (vip->conflict.is_known)
-            print_vip_sample(text->out, "vip_conflict", vip,
-                             (struct labelled){"mac", vip->conflict.mac, vip->conflict.count});
+            print_sample(text, (double)vip->conflict.count,
+                         LABELS({"vip", vip->name}, {"mac", vip->conflict.mac}));
 }
 
-static void print_vip_families(const struct text *text, const struct snapshot *facts)
+static void print_vip_families(struct text *text, const struct snapshot *facts)
 {
     const json_t *all = json_object_get(facts->json, "vips");
     json_t *used = json_array();
@@ -346,23 +325,8 @@ static void print_vip_families(const struct text *text, const struct snapshot *f
     json_decref(used);
 }
 
-static void print_services(const struct text *text, const struct snapshot *facts)
-{
-    print_head(text, "vip_service", TYPE_INFO, "Service and mapped ports of a pool's address.");
-    EACH_VIP (vip, facts) {
-        if (vip->pool == NULL || vip->pool_service == NULL)
-            continue;
-        (void)fputs("vipgossip_vip_service_info", text->out);
-        print_label(text->out, "vip", vip->name, "{");
-        print_label(text->out, "pool", vip->pool, ",");
-        print_label(text->out, "service", vip->pool_service, ",");
-        print_label(text->out, "ports", pool_ports(vip).text, ",");
-        (void)fputs("} 1\n", text->out);
-    }
-}
-
 /* Prints the number of addresses in each pool: all, or only the free ones. */
-static void print_pool_sizes(FILE *out, const struct snapshot *facts, bool only_free)
+static void print_pool_sizes(const struct text *text, const struct snapshot *facts, bool only_free)
 {
     struct snapshot_list pools = {0};
 
@@ -375,56 +339,48 @@ static void print_pool_sizes(FILE *out, const struct snapshot *facts, bool only_
         EACH_CONFIGURED_VIP (vip, facts)
             count +=
                 snapshot_equals(vip->pool, first->pool) && (!only_free || pool_is_available(vip));
-        (void)fprintf(out, "vipgossip_pool_%saddresses", only_free ? "free_" : "");
-        print_label(out, "pool", first->pool, "{");
-        (void)fprintf(out, "} %zu\n", count);
+        print_sample(text, (double)count, LABELS({"pool", first->pool}));
     }
 }
 
-static void print_pools(const struct text *text, const struct snapshot *facts)
+static void print_pools(struct text *text, const struct snapshot *facts)
 {
-    print_services(text, facts);
+    print_head(text, "vip_service", TYPE_INFO, "Service and mapped ports of a pool's address.");
+    EACH_VIP (vip, facts)
+        if (vip->pool != NULL && vip->pool_service != NULL)
+            print_sample(text, 1,
+                         LABELS({"vip", vip->name}, {"pool", vip->pool},
+                                {"service", vip->pool_service}, {"ports", pool_ports(vip).text}));
     print_head(text, "pool_addresses", TYPE_GAUGE, "Number of addresses in the pool.");
-    print_pool_sizes(text->out, facts, false);
+    print_pool_sizes(text, facts, false);
     print_head(text, "pool_free_addresses", TYPE_GAUGE,
                "Number of addresses in the pool that no container requests.");
-    print_pool_sizes(text->out, facts, true);
+    print_pool_sizes(text, facts, true);
 }
 
-static void print_drops(const struct text *text, const struct snapshot *facts)
-{
-    print_head(text, "drops", TYPE_COUNTER, "Dropped packets and records, by reason.");
-    EACH_ENTRY (reason, &facts->counters.drops) {
-        (void)fputs("vipgossip_drops_total", text->out);
-        print_label(text->out, "reason", reason->name, "{");
-        (void)fprintf(text->out, "} %" PRId64 "\n", reason->number);
-    }
-}
-
-static void print_status(const struct text *text, enum status status)
+static void print_status(struct text *text, enum status status)
 {
     print_head(text, "status", TYPE_GAUGE,
                "Exit code of vipgossip status: 0 OK, 1 WARNING, 2 CRITICAL.");
-    (void)fprintf(text->out, "vipgossip_status %d\n", (int)status);
+    print_sample(text, status, LABELS({0}));
 }
 
-static void print_daemon(const struct text *text, const struct snapshot *facts)
+static void print_daemon(struct text *text, const struct snapshot *facts)
 {
     struct problems problems;
 
     print_head(text, "build", TYPE_INFO, "Version, cluster name and node name of the daemon.");
-    (void)fputs("vipgossip_build_info", text->out);
-    print_label(text->out, "version", snapshot_text_or(facts->version, "?"), "{");
-    print_label(text->out, "cluster", snapshot_text_or(facts->cluster, "?"), ",");
-    print_label(text->out, "node", snapshot_text_or(facts->node, "?"), ",");
-    (void)fputs("} 1\n", text->out);
+    print_sample(text, 1,
+                 LABELS({"version", snapshot_text_or(facts->version, "?")},
+                        {"cluster", snapshot_text_or(facts->cluster, "?")},
+                        {"node", snapshot_text_or(facts->node, "?")}));
     problems_judge(facts, &problems);
     print_status(text, problems.status);
     problems_deinit(&problems);
     print_families(text, daemon_families, NULL, facts->json);
 }
 
-static void print_all(const struct text *text, const struct snapshot *facts)
+static void print_all(struct text *text, const struct snapshot *facts)
 {
     static const char state_help[] =
         "1 for the current state as seen by this node, 0 for the others.";
@@ -432,8 +388,10 @@ static void print_all(const struct text *text, const struct snapshot *facts)
     print_daemon(text, facts);
     print_head(text, "vip_state", TYPE_STATESET, state_help);
     EACH_VIP (vip, facts)
-        print_states(text->out, (struct labelled){"vip", vip->name, vip->state},
-                     snapshot_vip_states, VIP_STATES);
+        for (unsigned i = VIP_IS_STANDBY; i < VIP_STATES; i++)
+            print_sample(
+                text, i == vip->state,
+                LABELS({"vip", vip->name}, {"vipgossip_vip_state", snapshot_vip_states[i]}));
     print_verdicts(text, facts);
     print_holders(text, facts);
     print_vip_families(text, facts);
@@ -442,32 +400,29 @@ static void print_all(const struct text *text, const struct snapshot *facts)
     print_pools(text, facts);
     print_head(text, "node_state", TYPE_STATESET, state_help);
     EACH_NODE (node, facts)
-        print_states(text->out, (struct labelled){"node", node->name, node->state},
-                     snapshot_node_states, NODE_STATES);
+        for (unsigned i = NODE_IS_ALIVE; i < NODE_STATES; i++)
+            print_sample(
+                text, i == node->state,
+                LABELS({"node", node->name}, {"vipgossip_node_state", snapshot_node_states[i]}));
     print_families(text, node_families, "node", json_object_get(facts->json, "nodes"));
     print_families(text, check_families, "check", json_object_get(facts->json, "checks"));
     print_families(text, counter_families, NULL, facts->json);
-    print_drops(text, facts);
-}
-
-/* `facts` is NULL if memory ran out; the status is then reported as UNKNOWN. */
-static void print_metrics(const struct snapshot *facts, enum metrics_format format, FILE *out)
-{
-    const struct text text = {out, format};
-
-    if (facts != NULL)
-        print_all(&text, facts);
-    else
-        print_status(&text, STATUS_UNKNOWN);
-    if (format == METRICS_OPENMETRICS)
-        (void)fputs("# EOF\n", out);
+    print_head(text, "drops", TYPE_COUNTER, "Dropped packets and records, by reason.");
+    EACH_ENTRY (reason, &facts->counters.drops)
+        print_sample(text, (double)reason->number, LABELS({"reason", reason->name}));
 }
 
 void metrics_print(const json_t *json, enum metrics_format format, FILE *out)
 {
     struct snapshot *facts = snapshot_parse(json);
+    struct text text = {.out = out, .format = format};
 
-    print_metrics(facts, format, out);
+    if (facts != NULL)
+        print_all(&text, facts);
+    else /* out of memory */
+        print_status(&text, STATUS_UNKNOWN);
+    if (format == METRICS_OPENMETRICS)
+        (void)fputs("# EOF\n", out);
     snapshot_free(facts);
 }
 
@@ -475,16 +430,15 @@ int metrics_command(const struct invocation *invocation)
 {
     const char *name = snapshot_text_or(invocation->format, "openmetrics");
     const bool is_open = strcmp(name, "openmetrics") == 0;
-    struct snapshot *facts;
+    json_t *status = NULL;
 
     if (!is_open && strcmp(name, "prometheus") != 0)
         return CLI_FAIL(CLI_USAGE, invocation->streams.err,
                         "unknown format '%.40s': use prometheus or openmetrics", name);
-    const int code = snapshot_query(invocation, &facts);
-    if (code != CLI_DONE)
-        return code;
-    print_metrics(facts, is_open ? METRICS_OPENMETRICS : METRICS_PROMETHEUS,
-                  invocation->streams.out);
-    snapshot_free(facts);
-    return CLI_DONE;
+    const int code = query_daemon(invocation, CONTROL_STATUS, &status);
+    if (code == CLI_DONE)
+        metrics_print(status, is_open ? METRICS_OPENMETRICS : METRICS_PROMETHEUS,
+                      invocation->streams.out);
+    json_decref(status);
+    return code;
 }

@@ -25,6 +25,7 @@
 #define SUBJECT_WIDTH_MIN 12
 #define KIND_WIDTH        8
 #define GAP               "  "
+#define TEXT_BYTES        8192 /* real events are far smaller */
 
 struct local_time {
     char text[40];
@@ -80,8 +81,8 @@ static void make_room(struct view *view, const json_t *event)
         view->subject_width = width;
 }
 
-/* Prints what changed, such as "holder swarm-1 -> swarm-2". */
-static void print_change(const json_t *event, FILE *out)
+/* Appends what changed, such as "holder swarm-1 -> swarm-2". */
+static void append_change(const json_t *event, char text[static TEXT_BYTES])
 {
     const char *nothing =
         json_field_is(event, "kind", "holder") || json_field_is(event, "kind", "take") ? "nobody"
@@ -90,14 +91,14 @@ static void print_change(const json_t *event, FILE *out)
     const char *label =
         json_field_is(event, "kind", "state") ? "here" : json_field_text_or(event, "kind", "-");
 
-    (void)fprintf(out, "%-*s ", KIND_WIDTH, label);
+    (void)buffer_append(text, TEXT_BYTES, "%-*s ", KIND_WIDTH, label);
     if (!json_field_is(event, "kind", "daemon") &&
         !json_field_is(event, "kind", "drain")) /* these have no "from" */
-        (void)fprintf(out, "%s -> ", json_field_text_or(event, "from", nothing));
-    (void)fputs(json_field_text_or(event, "to", nothing), out);
+        (void)buffer_append(text, TEXT_BYTES, "%s -> ", json_field_text_or(event, "from", nothing));
+    (void)buffer_append(text, TEXT_BYTES, "%s", json_field_text_or(event, "to", nothing));
 }
 
-static void print_reason(const json_t *event, FILE *out)
+static void append_reason(const json_t *event, char text[static TEXT_BYTES])
 {
     const char *reason = json_field_text_or(event, "reason", "");
     const char *node = json_field_text(event, "node");
@@ -105,34 +106,15 @@ static void print_reason(const json_t *event, FILE *out)
     const char *mac = json_field_text(event, "mac");
     const char *detail = json_field_text(event, "detail");
 
-    (void)fputs(reason, out);
+    (void)buffer_append(text, TEXT_BYTES, "%s", reason);
     if (json_field_text(event, "vip") != NULL && node != NULL && strstr(reason, node) == NULL)
-        (void)fprintf(out, " (%s)", node);
+        (void)buffer_append(text, TEXT_BYTES, " (%s)", node);
     if (detail != NULL && !json_field_is(event, "kind", "service")) /* its reason lists the ports */
-        (void)fprintf(out, " (%s)", detail);
+        (void)buffer_append(text, TEXT_BYTES, " (%s)", detail);
     if (error != NULL)
-        (void)fprintf(out, " (%s)", error);
+        (void)buffer_append(text, TEXT_BYTES, " (%s)", error);
     if (mac != NULL)
-        (void)fprintf(out, " (%s)", mac);
-}
-
-/* Returns what `print` says of an event, without control characters, or NULL if memory ran out. The
- * caller frees it. */
-static char *capture(void (*print)(const json_t *, FILE *), const json_t *event)
-{
-    char *text = NULL;
-    size_t size = 0;
-    FILE *stream = open_memstream(&text, &size);
-
-    if (stream == NULL)
-        return NULL;
-    print(event, stream);
-    if (fclose(stream) != 0) {
-        free(text);
-        return NULL;
-    }
-    utf8_clean(text);
-    return text;
+        (void)buffer_append(text, TEXT_BYTES, " (%s)", mac);
 }
 
 /* Prints one line if it fits, as it always does in a pipe. Otherwise the reason goes below. */
@@ -154,19 +136,15 @@ static void print_lines(const char *when, const char *what, const char *reason, 
 static void print_event(const struct view *view, const json_t *event)
 {
     const struct local_time when = to_local_time(json_field_text_or(event, "time", "-"));
-    char *change = capture(print_change, event);
-    char *reason = capture(print_reason, event);
-    char *what = NULL;
+    char what[TEXT_BYTES];
+    char reason[TEXT_BYTES] = "";
 
-    if (change != NULL && reason != NULL &&
-        asprintf(&what, "%-*s" GAP "%s", (int)view->subject_width, subject_of(event), change) >=
-            0) {
-        utf8_clean(what);
-        print_lines(when.text, what, reason, view->out);
-        free(what);
-    }
-    free(change);
-    free(reason);
+    (void)snprintf(what, sizeof(what), "%-*s" GAP, (int)view->subject_width, subject_of(event));
+    append_change(event, what);
+    append_reason(event, reason);
+    utf8_clean(what);
+    utf8_clean(reason);
+    print_lines(when.text, what, reason, view->out);
 }
 
 /* Prints an event unless it is filtered out. An event whose time cannot be parsed is shown

@@ -8,13 +8,17 @@ import pytest
 from lab import chat, safety, timing
 
 
-def reboot(cluster):
-    """n1 finds an empty runtime directory, as after a reboot. n2 holds the VIP meanwhile."""
-    node = cluster["n1"]
+def shut_down(node):
+    """The next start finds an empty runtime directory, as after a reboot."""
     node.stop_cleanly()
-    cluster.wait_holder("n2")
     for note in node.directory.glob(f"{node.socket.name}.*"):
         note.unlink()
+
+
+def reboot(cluster):
+    """Reboots n1. n2 holds the VIP meanwhile."""
+    shut_down(cluster["n1"])
+    cluster.wait_holder("n2")
     cluster.start("n1")
 
 
@@ -84,6 +88,16 @@ def test_a_vip_without_a_service_check_is_not_preempted_after_a_boot(make_cluste
         assert done.returncode == 0
     cluster["n2"].stop_cleanly()
     cluster.wait_holder("n1")
+
+
+@timing.sensitive()
+def test_after_a_power_cut_the_host_that_boots_first_does_not_keep_the_vip(make_cluster):
+    cluster = start(make_cluster(2))
+    for name in "n2", "n1":
+        shut_down(cluster[name])
+    cluster.start("n2").wait_holder("n2")
+    assert cluster["n2"].status()["vips"][0]["delays"] == []
+    cluster.start("n1").wait_holder("n1", seconds=15)
 
 
 @pytest.mark.parametrize("changes", (

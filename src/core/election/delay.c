@@ -12,6 +12,10 @@
  *
  * Only the first keeps the node from a vacant VIP. The others choose among equals, and do not apply
  * to a take, or beside a holder that is unhealthy or drained.
+ *
+ * After a power cut, the host that boots first may have only a replica of the data. The waits must
+ * not favour it: BOOTED lasts a little longer while a preferred node still waits, and UNCHECKED
+ * ends early beside a holder that has itself just booted.
  */
 #include "election/delay.h"
 
@@ -23,6 +27,9 @@
 
 /* How long a service that no check shows may need to start after a boot. */
 #define UNCHECKED_NS NS_PER_M
+
+/* About as long as keepalived stays BACKUP after its start. */
+#define BACKUP_NS (4 * NS_PER_S)
 
 static bool is_pending(const struct core *core, struct mono end)
 {
@@ -36,9 +43,41 @@ static struct mono after_boot(const struct core *core, uint64_t span_ns)
     return booted.ns != 0 && span_ns != 0 ? mono_add(booted, span_ns) : (struct mono){0};
 }
 
-static struct mono unchecked_ends(const struct core *core, uint8_t vip)
+static struct mono first_minute_ends(const struct core *core, uint8_t vip)
 {
     return after_boot(core, core->config.vips[vip].is_unchecked ? UNCHECKED_NS : 0);
+}
+
+/* Has the holder just booted, and met no holder from before that boot? [SPEC F10] */
+static bool is_cold(const struct core *core, uint8_t vip, uint8_t holder)
+{
+    const struct record_delay *delay = &members_entry(core, holder, vip)->delay;
+    return delay->kind == DELAY_UNCHECKED && delay->seconds == 0;
+}
+
+static struct mono unchecked_ends(const struct core *core, uint8_t vip)
+{
+    const struct mono minute_ends = first_minute_ends(core, vip);
+    if (!is_pending(core, minute_ends))
+        return minute_ends;
+    const uint8_t holder = election_other_holder(core, vip);
+    return holder != NODE_NONE && is_cold(core, vip, holder) ? after_boot(core, BACKUP_NS)
+                                                             : minute_ends;
+}
+
+static struct mono booted_ends(const struct core *core, uint8_t vip)
+{
+    const struct mono claims_at = core->delays[vip].claims_at;
+    const struct mono latest = mono_add(claims_at, BACKUP_NS);
+    if (claims_at.ns == 0 || !is_pending(core, latest) || election_holder(core, vip) != NODE_NONE)
+        return claims_at;
+    EACH_BIT (node, members_live(core) & ~BIT(core->config.self)) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (entry != NULL && entry->delay.kind == DELAY_BOOTED &&
+            election_prefers(core, vip, node, core->config.self))
+            return latest;
+    }
+    return claims_at;
 }
 
 /* Every start calls the notify scripts, which may need startup_delay to copy a database. */
@@ -116,7 +155,7 @@ struct delay_finding delay_find(const struct core *core, uint8_t vip,
     struct delay_finding ret = none;
     /* A VIP that a reload adds to the group must not make this node release the others. */
     EACH_BIT (other, own_may_hold(core, vip) ? 0 : vips)
-        keep_later(&ret, DELAY_BOOTED, core->delays[other].claims_at);
+        keep_later(&ret, DELAY_BOOTED, booted_ends(core, other));
     if (ret.kind != DELAY_NONE)
         return ret;
     EACH_BIT (other, vips)
@@ -180,7 +219,11 @@ struct record_delay delay_record_field(const struct core *core, uint8_t vip,
         ret.kind = (uint8_t)finding.kind;
         ret.seconds = (uint16_t)((mono_elapsed(finding.until, core->now) - 1) / NS_PER_S + 1);
     }
-    if (entry_has_vip(&core->draft.vips[vip]) && !group->has_failed)
+    if (!entry_has_vip(&core->draft.vips[vip]))
+        return ret;
+    if (is_pending(core, first_minute_ends(core, vip)) && !core->delays[vip].met_warm_holder)
+        ret = (struct record_delay){.kind = DELAY_UNCHECKED};
+    if (!group->has_failed)
         ret.is_unaffected = health_failed_check(core) != ID_NONE ? 1 : 0;
     return ret;
 }
@@ -245,7 +288,9 @@ void delay_step(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct delay *delay = &core->delays[vip];
-        if (is_pending(core, delay->claims_at) &&
+        const uint8_t holder = election_other_holder(core, vip);
+        delay->met_warm_holder |= holder != NODE_NONE && !is_cold(core, vip, holder);
+        if (is_pending(core, booted_ends(core, vip)) &&
             (core->takes[vip].is_own || are_others_drained(core, vip)))
             delay->claims_at = (struct mono){0};
     }
@@ -269,7 +314,7 @@ void delay_reload(struct core *core, const struct core_reload *reload)
 /* Returns when the VIP's published countdown changes. */
 static struct mono next_second(const struct core *core, uint8_t vip)
 {
-    if (core->draft.vips[vip].delay.kind == DELAY_NONE)
+    if (core->draft.vips[vip].delay.seconds == 0)
         return (struct mono){0};
     const struct group_fitness group = group_fitness(core, vip);
     const uint64_t left_ns = mono_elapsed(delay_find(core, vip, &group).until, core->now);
@@ -281,9 +326,9 @@ struct mono delay_deadline(const struct core *core)
     struct mono ret = MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct delay *delay = &core->delays[vip];
-        const struct mono ends[] = {delay->claims_at,   delay->ready_at,
-                                    delay->steady_at,   unchecked_ends(core, vip),
-                                    startup_ends(core), next_second(core, vip)};
+        const struct mono ends[] = {booted_ends(core, vip), delay->ready_at,
+                                    delay->steady_at,       unchecked_ends(core, vip),
+                                    startup_ends(core),     next_second(core, vip)};
         for (size_t i = 0; i < ARRAY_SIZE(ends); i++)
             ret = is_pending(core, ends[i]) ? mono_min(ret, ends[i]) : ret;
     }

@@ -27,7 +27,7 @@ void delay_start(struct core *core, uint8_t vip);
 void delay_prolong(struct core *core, uint8_t check);
 /* Starts preempt_delay for the VIPs whose checks have just got their first results. */
 void delay_note_results(struct core *core);
-/* Ends the wait after a boot for the VIPs that an operator wants here. */
+/* Notes the holders, and ends the wait after a boot for the VIPs that an operator wants here. */
 void delay_step(struct core *core);
 void delay_reload(struct core *core, const struct core_reload *reload);
 struct mono delay_deadline(const struct core *core);

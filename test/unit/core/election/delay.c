@@ -4,6 +4,8 @@
 #include "cluster_private.h"
 #include "core_steer.h"
 
+#include <string.h>
+
 enum {
     A,
     B,
@@ -16,7 +18,7 @@ enum {
 
 static struct cluster *cluster;
 static struct cluster_config config;
-static struct mono booted; /* of A */
+static struct mono booted[C + 1];
 static uint64_t startup_delay_ns;
 static uint64_t pause_tolerance_ns;
 static bool is_unchecked;
@@ -29,10 +31,10 @@ static void configure(void *arg, uint8_t self, struct core_config *ret)
     ret->first_result_ns = NS_PER_M;
     ret->checks[0] = (struct core_check){.rise = 1, .fall = 1, .weight = -10, .vips = 1, .id = 7};
     ret->pause_tolerance_ns = pause_tolerance_ns;
-    if (self != A)
+    if (self != A && booted[self].ns == 0)
         return;
-    ret->booted = booted;
-    ret->is_booting = booted.ns != 0;
+    ret->booted = booted[self];
+    ret->is_booting = booted[self].ns != 0;
     ret->startup_delay_ns = startup_delay_ns;
     ret->vips[0].is_unchecked = is_unchecked;
 }
@@ -52,7 +54,7 @@ static int set_up(void **state)
     config = ranked(1);
     config.node_count = 2;
     config.configure = configure;
-    booted = (struct mono){0};
+    memset(booted, 0, sizeof booted);
     startup_delay_ns = SECONDS(STARTUP_S);
     pause_tolerance_ns = 0;
     is_unchecked = false;
@@ -93,7 +95,7 @@ static void start_preferred_last(bool is_boot)
     for (uint8_t node = B; node < config.node_count; node++)
         start_node(node);
     run(12);
-    booted = (struct mono){is_boot ? cluster_local(cluster, A) : 0};
+    booted[A] = (struct mono){is_boot ? cluster_local(cluster, A) : 0};
     start_node(A);
     run(2);
 }
@@ -335,6 +337,88 @@ static void test_the_minute_holds_back_no_failover_drain_or_take(void **state)
     }
 }
 
+static void boot(uint8_t node, unsigned then_seconds)
+{
+    booted[node] = (struct mono){cluster_local(cluster, node)};
+    start_node(node);
+    run(then_seconds);
+}
+
+static void cut_power(unsigned startup_delay_s)
+{
+    startup_delay_ns = SECONDS(startup_delay_s);
+    is_unchecked = true;
+    cluster = cluster_new(&config);
+    run(1);
+}
+
+static void test_after_a_power_cut_the_preferred_node_does_not_wait_a_minute(void **state)
+{
+    (void)state;
+    config.node_count = 3;
+    cut_power(0);
+    boot(C, 10);
+    boot(B, 10);
+    assert_true(holds(B));
+    boot(A, 0);
+    assert_holds_only_after(4);
+    run(UNCHECKED_S);
+    assert_true(holds(A));
+    assert_int_equal(published_delay().kind, DELAY_NONE);
+}
+
+static void test_the_minute_applies_beside_a_holder_that_booted_long_ago(void **state)
+{
+    (void)state;
+    cut_power(0);
+    boot(B, UNCHECKED_S + 1);
+    boot(A, 0);
+    assert_holds_only_after(UNCHECKED_S);
+}
+
+static void test_the_minute_applies_in_a_quick_rolling_reboot(void **state)
+{
+    (void)state;
+    cut_power(0);
+    start_node(A);
+    run(5);
+    boot(B, 5);
+    cluster_stop(cluster, A);
+    run(5);
+    boot(A, 0);
+    assert_holds_only_after(UNCHECKED_S);
+}
+
+static void test_after_a_power_cut_the_first_node_waits_for_a_preferred_one(void **state)
+{
+    (void)state;
+    config.preempt_delay_ns = DELAY_NEVER_NS;
+    cut_power(STARTUP_S);
+    boot(B, 2);
+    boot(A, 0);
+    assert_holds_only_after(STARTUP_S);
+}
+
+static void test_it_waits_for_that_node_only_briefly(void **state)
+{
+    (void)state;
+    cut_power(STARTUP_S);
+    boot(B, 10);
+    boot(A, STARTUP_S - 10 + 3);
+    assert_false(holds(B));
+    run(2);
+    assert_true(holds(B));
+}
+
+static void test_the_preferred_node_waits_for_no_other(void **state)
+{
+    (void)state;
+    cut_power(STARTUP_S);
+    boot(A, 2);
+    boot(B, 0);
+    assert_holds_only_after(STARTUP_S - 2);
+}
+
 /* One run of A's first check fails every two seconds, which is below `fall`. */
 static void hiccup(unsigned seconds)
 {
@@ -398,6 +482,12 @@ int main(void)
         TEST(test_an_unchecked_vip_is_not_preempted_for_a_minute_after_a_boot),
         TEST(test_an_unchecked_vip_returns_at_once_after_a_restart),
         TEST(test_the_minute_holds_back_no_failover_drain_or_take),
+        TEST(test_after_a_power_cut_the_preferred_node_does_not_wait_a_minute),
+        TEST(test_the_minute_applies_beside_a_holder_that_booted_long_ago),
+        TEST(test_the_minute_applies_in_a_quick_rolling_reboot),
+        TEST(test_after_a_power_cut_the_first_node_waits_for_a_preferred_one),
+        TEST(test_it_waits_for_that_node_only_briefly),
+        TEST(test_the_preferred_node_waits_for_no_other),
         TEST(test_another_vips_failed_check_does_not_let_a_crash_loop_through),
         TEST(test_another_vips_newer_failure_does_not_hold_back_a_failover),
     };

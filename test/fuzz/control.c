@@ -44,35 +44,29 @@ struct lab {
     struct events events;
 };
 
-static void on_status(void *arg, struct pack *pack)
-{
-    struct lab *lab = arg;
-    lab->engine.started.ns = NS_PER_S;
-    lab->engine.now.ns = 2 * NS_PER_S;
-    status_reply_pack(&lab->engine, pack);
-}
-
 static bool on_count(void *arg)
 {
     (void)arg;
     return false;
 }
 
-static void on_events(void *arg, struct pack *pack)
-{
-    const struct lab *lab = arg;
-    events_pack(&lab->events, pack);
-}
-
 /* What follows the word is one name, as long as the line allows. */
-static const char *on_drain(void *arg, const struct drain_request *order, int64_t uid)
+static void on_request(void *arg, const struct control_request *request, struct pack *pack)
 {
-    const struct lab *lab = arg;
-    const char *name = order->vip;
-    (void)uid;
+    struct lab *lab = arg;
+    const char *name = request->name;
+    MUST(request->type != REQUEST_PARTIAL && request->type != REQUEST_UNKNOWN);
     MUST(strnlen(name, CONTROL_REQUEST_MAX) < CONTROL_REQUEST_MAX);
-    return name[0] == '\0' || strcmp(name, lab->engine.conf.vips[0].name) == 0 ? NULL
-                                                                               : "no such VIP";
+    if (request->type == REQUEST_STATUS || request->type == REQUEST_STATUS_COUNT) {
+        lab->engine.started.ns = NS_PER_S;
+        lab->engine.now.ns = 2 * NS_PER_S;
+        status_reply_pack(&lab->engine, pack);
+    } else if (request->type == REQUEST_EVENTS || request->type == REQUEST_EVENTS_FOLLOW) {
+        events_pack(&lab->events, pack);
+    } else {
+        const bool is_known = name[0] == '\0' || strcmp(name, lab->engine.conf.vips[0].name) == 0;
+        pack_error(pack, is_known ? NULL : "no such VIP");
+    }
 }
 
 /* Three nodes, two VIPs. */
@@ -123,51 +117,9 @@ static void client_reset(struct client *client)
     client->length = 0;
 }
 
-static uint64_t on_reload(void *arg)
-{
-    (void)arg;
-    return 1;
-}
-
-static const char *on_forget(void *arg, const char *name)
-{
-    return on_drain(arg, &(struct drain_request){.vip = name}, -1);
-}
-
-static void on_test(void *arg, bool sends, struct pack *pack)
-{
-    (void)arg;
-    pack_map(pack);
-    pack_key_text(pack, sends ? "failure" : "output", "");
-    pack_end(pack);
-}
-
-static void on_keys(void *arg, const char *which, struct pack *pack)
-{
-    (void)arg;
-    MUST(strnlen(which, CONTROL_REQUEST_MAX) < CONTROL_REQUEST_MAX);
-    pack_map(pack);
-    pack_end(pack);
-}
-
-static void on_migration(void *arg, bool is_under_way)
-{
-    (void)arg;
-    (void)is_under_way;
-}
-
 static void open_server(struct lab *lab)
 {
-    const struct control_source source = {.status = on_status,
-                                          .count = on_count,
-                                          .events = on_events,
-                                          .drain = on_drain,
-                                          .reload = on_reload,
-                                          .forget = on_forget,
-                                          .keys = on_keys,
-                                          .test = on_test,
-                                          .migration = on_migration,
-                                          .arg = lab};
+    const struct control_source source = {on_request, on_count, lab};
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     memset(&lab->address, 0, sizeof(lab->address));
     lab->address.sun_family = AF_UNIX;

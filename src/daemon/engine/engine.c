@@ -194,21 +194,54 @@ static void on_socket_gone(void *arg)
         on_checker_gone(arg, "its mount of Docker's socket is outdated, as after an upgrade");
 }
 
-static void on_status(void *arg, struct pack *pack)
+static void on_request(void *arg, const struct control_request *request, struct pack *pack)
 {
     struct engine *engine = arg;
 
-    engine->now = mono_max(engine->now, clock_now());
-    refresh_verdicts(engine);
-    webhook_link_read(&engine->report.webhook);
-    status_reply_pack(engine, pack);
-}
-
-static void on_events(void *arg, struct pack *pack)
-{
-    struct engine *engine = arg;
-
-    events_pack(&engine->history.events, pack);
+    switch (request->type) {
+    case REQUEST_STATUS:
+    case REQUEST_STATUS_COUNT:
+        engine->now = mono_max(engine->now, clock_now());
+        refresh_verdicts(engine);
+        webhook_link_read(&engine->report.webhook);
+        status_reply_pack(engine, pack);
+        break;
+    case REQUEST_EVENTS:
+    case REQUEST_EVENTS_FOLLOW:
+        events_pack(&engine->history.events, pack);
+        break;
+    case REQUEST_DRAIN:
+    case REQUEST_UNDRAIN:
+        pack_error(pack, drain_set(engine, request));
+        break;
+    case REQUEST_TAKE:
+    case REQUEST_TAKE_RELEASE:
+        take_request_serve(engine, request, pack);
+        break;
+    case REQUEST_FORGET:
+        pack_error(pack, peering_forget(engine, request->name));
+        break;
+    case REQUEST_KEYS:
+        keyprobe_request(engine, request->name, pack);
+        break;
+    case REQUEST_TEST:
+    case REQUEST_TEST_RESULT:
+        message_request_serve(engine, request->type == REQUEST_TEST, pack);
+        break;
+    case REQUEST_MIGRATING:
+    case REQUEST_MIGRATED:
+        migration_request_serve(engine, request->type == REQUEST_MIGRATING);
+        pack_error(pack, NULL);
+        break;
+    case REQUEST_RELOAD:
+        pack_map(pack);
+        pack_key_uint(pack, "number", reload_request(engine));
+        pack_end(pack);
+        break;
+    case REQUEST_UNKNOWN:
+    case REQUEST_PARTIAL: /* control.c passes on neither */
+        break;
+    }
 }
 
 static int open_inputs(struct engine *engine, const struct engine_descriptors *descriptors)
@@ -225,17 +258,7 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
                                                   from_checker_notify,  pools_on_tenants,
                                                   pools_on_mistakes,    on_checker_gone,
                                                   on_socket_gone,       engine};
-    const struct control_source control = {.status = on_status,
-                                           .count = egress_link_request_counts,
-                                           .events = on_events,
-                                           .drain = drain_set,
-                                           .take = take_request_serve,
-                                           .reload = reload_request,
-                                           .forget = peering_forget,
-                                           .keys = keyprobe_request,
-                                           .test = message_request_serve,
-                                           .migration = migration_request_serve,
-                                           .arg = engine};
+    const struct control_source control = {on_request, egress_link_request_counts, engine};
 
     engine->pools.inventories.send = parcels_send;
     engine->pools.inventories.arg = engine;

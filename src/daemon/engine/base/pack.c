@@ -106,7 +106,8 @@ void pack_text(struct pack *pack, const char *text)
 void pack_error(struct pack *pack, const char *text)
 {
     pack_map(pack);
-    pack_key_text(pack, "error", text);
+    if (text != NULL)
+        pack_key_text(pack, "error", text);
     pack_end(pack);
 }
 

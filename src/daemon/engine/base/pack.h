@@ -44,7 +44,7 @@ void pack_end(struct pack *pack);
 /* Packs a string, or nil if `text` is NULL. */
 void pack_text(struct pack *pack, const char *text);
 
-/* Packs the refusal of a request (ipc/control.h). */
+/* Packs the refusal of a request (ipc/control.h), or the empty reply if `text` is NULL. */
 void pack_error(struct pack *pack, const char *text);
 
 /* Appends a value that is already encoded. */

@@ -91,8 +91,8 @@ void from_checker_lose_swarm(struct engine *engine);
 
 /* --- reload.c --- */
 
-/* Implements control_source.reload. */
-uint64_t reload_request(void *arg);
+/* Starts a reload. Returns its number, which the status shows as reload.number when done. */
+uint64_t reload_request(struct engine *engine);
 /* Handles a new configuration from the parent. Must not be called from within step_feed(). */
 void reload_on_configuration(void *arg, const struct ipc_reload *from);
 void reload_on_failure(void *arg, const struct ipc_failure *failure);

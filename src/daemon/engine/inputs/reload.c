@@ -26,9 +26,8 @@ static void record_result(struct engine *engine, uint64_t number, bool failed, c
     (void)snprintf(reload->text, sizeof reload->text, "%s", text);
 }
 
-uint64_t reload_request(void *arg)
+uint64_t reload_request(struct engine *engine)
 {
-    struct engine *engine = arg;
     const uint64_t number = ++engine->inputs.reload.requests;
 
     if (!engine->status_only)

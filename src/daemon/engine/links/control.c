@@ -2,12 +2,14 @@
 #include "links/control.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "common/array.h"
+#include "common/span.h"
 #include "log/log.h"
 
 static const struct {
@@ -32,31 +34,24 @@ static const struct {
     {CONTROL_MIGRATED, REQUEST_MIGRATED, false},
 };
 
-/* Checks that the line ends after the command or, if `has_name`, continues with an argument. */
-static bool matches(const char *line, size_t length, size_t word_length, bool has_name)
-{
-    return length == word_length ||
-           (has_name && length > word_length + 1 && line[word_length] == ' ');
-}
-
 enum request request_parse(const char *bytes, size_t length, char *ret_name)
 {
-    size_t bound = length < CONTROL_REQUEST_MAX ? length : CONTROL_REQUEST_MAX;
-    const char *end = memchr(bytes, '\n', bound);
+    const char *end = memchr(bytes, '\n', (size_t)span_min(length, CONTROL_REQUEST_MAX));
 
     ret_name[0] = '\0';
     if (end == NULL)
         return length < CONTROL_REQUEST_MAX ? REQUEST_PARTIAL : REQUEST_UNKNOWN;
     for (size_t i = 0; i < ARRAY_SIZE(requests); i++) {
-        size_t word_length = strlen(requests[i].line);
-        size_t line_length = (size_t)(end - bytes);
+        const size_t word_length = strlen(requests[i].line);
 
-        if (line_length >= word_length && memcmp(bytes, requests[i].line, word_length) == 0 &&
-            matches(bytes, line_length, word_length, requests[i].has_name)) {
-            if (line_length > word_length) {
-                memcpy(ret_name, bytes + word_length + 1, line_length - word_length - 1);
-                ret_name[line_length - word_length - 1] = '\0';
-            }
+        if ((size_t)(end - bytes) < word_length ||
+            memcmp(bytes, requests[i].line, word_length) != 0)
+            continue;
+        const char *rest = bytes + word_length;
+        if (rest == end)
+            return requests[i].request;
+        if (requests[i].has_name && rest[0] == ' ' && rest + 1 < end) {
+            (void)snprintf(ret_name, CONTROL_REQUEST_MAX, "%.*s", (int)(end - rest - 1), rest + 1);
             return requests[i].request;
         }
     }
@@ -160,16 +155,6 @@ static int64_t find_user(const struct control_client *client)
     return user.uid;
 }
 
-static void pack_result(const char *refusal, struct pack *pack)
-{
-    if (refusal != NULL) {
-        pack_error(pack, refusal);
-    } else {
-        pack_map(pack);
-        pack_end(pack);
-    }
-}
-
 static bool is_follower(const struct control_client *client)
 {
     return client->state == CLIENT_FOLLOWING;
@@ -209,83 +194,14 @@ static bool make_room(struct control *control, bool follows)
     return count < CONTROL_SLOTS_MAX;
 }
 
-static void start_following(struct control_client *client, struct pack *pack)
+/* Returns false if there is no room for another follower. */
+static bool start_following(struct control_client *client)
 {
-    const struct control_source *source = &client->control->source;
-
-    if (!make_room(client->control, true)) {
-        pack_error(pack, "too many clients are following events: stop one ('pgrep -af vipgossip' "
-                         "lists them), or run 'vipgossip events' without --follow");
-        return;
-    }
+    if (!make_room(client->control, true))
+        return false;
     client->state = CLIENT_FOLLOWING;
     (void)uv_timer_stop(&client->timeout);
-    source->events(source->arg, pack);
-}
-
-static void serve_drain(struct control_client *client, enum request request, const char *name,
-                        struct pack *pack)
-{
-    const struct control_source *source = &client->control->source;
-    const struct drain_request order = {.drained = request == REQUEST_DRAIN, .vip = name};
-
-    pack_result(source->drain(source->arg, &order, find_user(client)), pack);
-}
-
-static void pack_reply(struct control_client *client, enum request request, const char *name,
-                       struct pack *pack)
-{
-    const struct control_source *source = &client->control->source;
-
-    switch (request) {
-    case REQUEST_STATUS:
-    case REQUEST_STATUS_COUNT:
-        source->status(source->arg, pack);
-        break;
-    case REQUEST_EVENTS_FOLLOW:
-        start_following(client, pack);
-        break;
-    case REQUEST_EVENTS:
-        source->events(source->arg, pack);
-        break;
-    case REQUEST_DRAIN:
-    case REQUEST_UNDRAIN:
-        serve_drain(client, request, name, pack);
-        break;
-    case REQUEST_TAKE:
-    case REQUEST_TAKE_RELEASE:
-        source->take(
-            source->arg,
-            &(struct take_request){request == REQUEST_TAKE_RELEASE, name, find_user(client)}, pack);
-        break;
-    case REQUEST_FORGET:
-        pack_result(source->forget(source->arg, name), pack);
-        break;
-    case REQUEST_KEYS:
-        source->keys(source->arg, name, pack);
-        break;
-    case REQUEST_TEST:
-    case REQUEST_TEST_RESULT:
-        source->test(source->arg, request == REQUEST_TEST, pack);
-        break;
-    case REQUEST_MIGRATING:
-    case REQUEST_MIGRATED:
-        source->migration(source->arg, request == REQUEST_MIGRATING);
-        pack_result(NULL, pack);
-        break;
-    case REQUEST_RELOAD:
-        pack_map(pack);
-        pack_key_uint(pack, "number", source->reload(source->arg));
-        pack_end(pack);
-        break;
-    case REQUEST_UNKNOWN:
-    case REQUEST_PARTIAL:
-        pack_error(pack, CONTROL_NO_SUCH_REQUEST
-                   ": expected " CONTROL_STATUS ", " CONTROL_EVENTS ", " CONTROL_EVENTS_FOLLOW
-                   ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN ", " CONTROL_TAKE ", " CONTROL_FORGET
-                   " or " CONTROL_RELOAD ", followed by a newline");
-        break;
-    }
+    return true;
 }
 
 static bool is_read_only(enum request request)
@@ -296,14 +212,24 @@ static bool is_read_only(enum request request)
 
 static void send_reply(struct control_client *client, enum request request, const char *name)
 {
+    const struct control_source *source = &client->control->source;
     struct pack pack;
 
     pack_init(&pack);
     client->state = CLIENT_ANSWERED;
     if (client->control->is_finishing && !is_read_only(request))
         pack_error(&pack, "it is stopping or restarting: try again in a second");
+    else if (request == REQUEST_UNKNOWN)
+        pack_error(&pack, CONTROL_NO_SUCH_REQUEST
+                   ": expected " CONTROL_STATUS ", " CONTROL_EVENTS ", " CONTROL_EVENTS_FOLLOW
+                   ", " CONTROL_DRAIN ", " CONTROL_UNDRAIN ", " CONTROL_TAKE ", " CONTROL_FORGET
+                   " or " CONTROL_RELOAD ", followed by a newline");
+    else if (request == REQUEST_EVENTS_FOLLOW && !start_following(client))
+        pack_error(&pack, "too many clients are following events: stop one ('pgrep -af vipgossip' "
+                          "lists them), or run 'vipgossip events' without --follow");
     else
-        pack_reply(client, request, name, &pack);
+        source->serve(source->arg, &(struct control_request){request, name, find_user(client)},
+                      &pack);
     if (pack.length == 0 && client->state == CLIENT_ANSWERED && !pack.failed)
         close_client(client); /* there are no events, so the reply is empty */
     else if (pack.length > 0 || pack.failed)

@@ -39,15 +39,10 @@ enum request request_parse(const char *bytes, size_t length, char *ret_name);
 
 #define CONTROL_NO_SUCH_VIP "no such VIP; 'vipgossip status' lists the VIPs"
 
-struct drain_request {
-    bool drained;
-    const char *vip; /* empty: the whole node */
-};
-
-struct take_request {
-    bool releases;
-    const char *vip; /* empty: all */
-    int64_t uid;     /* of the client; -1: unknown */
+struct control_request {
+    enum request type;
+    const char *name; /* the argument, such as a VIP; "" if there is none */
+    int64_t uid;      /* of the client; -1: unknown */
 };
 
 /* Time allowed for a client to send its request and read the reply. */
@@ -60,24 +55,10 @@ struct take_request {
 #define CONTROL_FINISH_MS 500U
 
 struct control_source {
-    void (*status)(void *arg, struct pack *pack);
+    /* Serves a known request, and packs the reply. A follower's reply is the events so far. */
+    void (*serve)(void *arg, const struct control_request *request, struct pack *pack);
     /* Starts a count that leads to control_end_count(). Returns false if that is not possible. */
     bool (*count)(void *arg);
-    void (*events)(void *arg, struct pack *pack);
-    /* Drains or undrains for user `uid` (-1: unknown). Returns NULL or an error message. */
-    const char *(*drain)(void *arg, const struct drain_request *order, int64_t uid);
-    /* Takes VIPs to this node or releases them, and packs their names or an error. */
-    void (*take)(void *arg, const struct take_request *request, struct pack *pack);
-    /* Starts a reload. Returns its number, which the status shows as reload.number when done. */
-    uint64_t (*reload)(void *arg);
-    /* Removes a node that has joined by discovery. Returns NULL or an error message. */
-    const char *(*forget)(void *arg, const char *name);
-    /* Reports which keys the peers use, and probes them if `which` names a key. */
-    void (*keys)(void *arg, const char *which, struct pack *pack);
-    /* Calls the hook with a test message if `sends`, and packs the state of that call. */
-    void (*test)(void *arg, bool sends, struct pack *pack);
-    /* Records whether a migration from keepalived is under way. */
-    void (*migration)(void *arg, bool is_under_way);
     void *arg;
 };
 

@@ -353,7 +353,7 @@ void peering_on_swarm(struct engine *engine, const struct ipc_swarm *swarm)
                                          .swarm = {swarm->own_key, swarm->keys, swarm->key_count}});
 }
 
-const char *peering_forget(void *arg, const char *name)
+const char *peering_forget(struct engine *engine, const char *name)
 {
     static const char *const refusals[] = {
         [FORGET_CLOSED] = "this cluster has a fixed list of nodes: remove the node from the "
@@ -365,7 +365,6 @@ const char *peering_forget(void *arg, const char *name)
         [FORGET_UNHEARD] = "that node still runs, and only its heartbeats do not arrive: see "
                            "'vipgossip status', or stop vipgossipd there and try again later",
     };
-    struct engine *engine = arg;
 
     if (!is_active(engine))
         return "this node is not active in the cluster: run the command on another node";

@@ -67,11 +67,10 @@ static void set_drained(struct engine *engine, bool drained, int vip)
     }
 }
 
-const char *drain_set(void *arg, const struct drain_request *request, int64_t uid)
+const char *drain_set(struct engine *engine, const struct control_request *request)
 {
-    struct engine *engine = arg;
-    const bool drained = request->drained;
-    const char *name = request->vip;
+    const bool drained = request->type == REQUEST_DRAIN;
+    const char *name = request->name;
     int vip = name[0] != '\0' ? conf_vip_index(&engine->conf, name) : -1;
     const char *refusal = find_refusal(engine, drained, name, vip);
 
@@ -80,11 +79,11 @@ const char *drain_set(void *arg, const struct drain_request *request, int64_t ui
     if (drained && !engine->requests.drain.node &&
         (vip < 0 || (engine->requests.drain.vips >> vip & 1) == 0)) {
         engine->requests.drain.since = clock_wall_ms();
-        engine->requests.drain.by = uid;
+        engine->requests.drain.by = request->uid;
         connections_link_reset_left_behind(&engine->links.connections);
     }
     set_drained(engine, drained, vip);
-    event_log_drain(engine, drained, vip >= 0 ? name : NULL, uid);
+    event_log_drain(engine, drained, vip >= 0 ? name : NULL, request->uid);
     state_link_store_drained(&engine->links.state, &engine->conf, engine->requests.drain.node,
                              engine->requests.drain.vips);
     if (engine->running) {

@@ -27,9 +27,8 @@ static void begin_round(struct engine *engine, bool with_second)
     }
 }
 
-void keyprobe_request(void *arg, const char *which, struct pack *pack)
+void keyprobe_request(struct engine *engine, const char *which, struct pack *pack)
 {
-    struct engine *engine = arg;
     const struct keyring *keyring = &engine->network.wire.keyring;
     const bool with_second = strcmp(which, CONTROL_KEY_SECOND) == 0;
 

@@ -33,10 +33,8 @@ static void pack_results(const struct engine *engine, struct pack *pack)
         pack_key_uint(pack, "timeout_ms", timeout_ms);
 }
 
-void message_request_serve(void *arg, bool sends, struct pack *pack)
+void message_request_serve(struct engine *engine, bool sends, struct pack *pack)
 {
-    struct engine *engine = arg;
-
     webhook_link_read(&engine->report.webhook);
     pack_map(pack);
     if (engine->conf.hook.count == 0 && engine->conf.webhook.count == 0)

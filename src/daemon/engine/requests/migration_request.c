@@ -9,9 +9,8 @@
 /* The report expires, so that a command that was killed cannot hide a later outage. */
 #define REPORT_VALID_NS (30 * NS_PER_S)
 
-void migration_request_serve(void *arg, bool is_under_way)
+void migration_request_serve(struct engine *engine, bool is_under_way)
 {
-    struct engine *engine = arg;
     const struct mono now = clock_now();
 
     engine->has_changed |= is_under_way != mono_before(now, engine->requests.migration_ends);

@@ -32,28 +32,30 @@ void drain_begin(struct engine *engine, const struct ipc_setup *setup);
 void drain_start(struct engine *engine);
 /* Ends the drain of the VIPs that a reload has replaced. */
 void drain_reconfigure(struct engine *engine, uint32_t replaced);
-/* Implements control_source.drain. Must not be called from within step_feed(). */
-const char *drain_set(void *arg, const struct drain_request *order, int64_t uid);
+/* Drains or undrains. Returns NULL or a refusal. Must not be called from within step_feed(). */
+const char *drain_set(struct engine *engine, const struct control_request *request);
 
 /* --- take_request.c --- */
 
-/* Implements control_source.take. Must not be called from within step_feed(). */
-void take_request_serve(void *arg, const struct take_request *request, struct pack *pack);
+/* Takes VIPs to this node or releases them, and packs their names or a refusal. Must not be called
+ * from within step_feed(). */
+void take_request_serve(struct engine *engine, const struct control_request *request,
+                        struct pack *pack);
 
 /* --- message_request.c --- */
 
-/* Implements control_source.test. */
-void message_request_serve(void *arg, bool sends, struct pack *pack);
+/* Sends a test message if `sends`, and packs the state of that test. */
+void message_request_serve(struct engine *engine, bool sends, struct pack *pack);
 
 /* --- migration_request.c --- */
 
-/* Implements control_source.migration. */
-void migration_request_serve(void *arg, bool is_under_way);
+/* Records whether a migration from keepalived is under way. */
+void migration_request_serve(struct engine *engine, bool is_under_way);
 
 /* --- keyprobe.c --- */
 
 /* Serves the "keys" request. If `which` is "first" or "second", probes the peers with that key. */
-void keyprobe_request(void *arg, const char *which, struct pack *pack);
+void keyprobe_request(struct engine *engine, const char *which, struct pack *pack);
 
 /* Records a reply to a key probe. `engine->inputs.message` must have been decoded from this
  * datagram. */

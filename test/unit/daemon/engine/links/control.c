@@ -39,53 +39,41 @@ static void pack_filler(struct pack *pack, size_t bytes)
     free(text);
 }
 
-static void on_status(void *arg, struct pack *pack)
-{
-    const struct server *server = arg;
-
-    pack_filler(pack, server->status_bytes);
-}
-
 static bool on_count(void *arg)
 {
     ((struct server *)arg)->counts++;
     return true;
 }
 
-static void on_events(void *arg, struct pack *pack)
+static const char *drain(struct server *server, const struct control_request *request)
 {
-    (void)arg;
-    pack_text(pack, "old");
-}
+    assert_int_equal(request->uid, getuid());
 
-static const char *on_drain(void *arg, const struct drain_request *order, int64_t uid)
-{
-    struct server *server = arg;
-
-    assert_int_equal(uid, getuid());
-
-    if (strcmp(order->vip, "unknown") == 0) {
+    if (strcmp(request->name, "unknown") == 0) {
         return "there is none";
     }
-    server->drained = order->drained;
-    (void)snprintf(server->drained_name, sizeof server->drained_name, "%s", order->vip);
+    server->drained = request->type == REQUEST_DRAIN;
+    (void)snprintf(server->drained_name, sizeof server->drained_name, "%s", request->name);
     return NULL;
 }
 
-static uint64_t on_reload(void *arg)
+static void on_request(void *arg, const struct control_request *request, struct pack *pack)
 {
-    (void)arg;
-    return 7;
+    struct server *server = arg;
+
+    if (request->type == REQUEST_STATUS || request->type == REQUEST_STATUS_COUNT) {
+        pack_filler(pack, server->status_bytes);
+    } else if (request->type == REQUEST_EVENTS || request->type == REQUEST_EVENTS_FOLLOW) {
+        pack_text(pack, "old");
+    } else {
+        assert_true(request->type == REQUEST_DRAIN || request->type == REQUEST_UNDRAIN);
+        pack_error(pack, drain(server, request));
+    }
 }
 
 static void open_server(struct server *server)
 {
-    const struct control_source source = {.status = on_status,
-                                          .count = on_count,
-                                          .events = on_events,
-                                          .drain = on_drain,
-                                          .reload = on_reload,
-                                          .arg = server};
+    const struct control_source source = {on_request, on_count, server};
     int fd;
 
     memset(server, 0, sizeof *server);

@@ -138,11 +138,6 @@ static void on_message(void *arg, const struct ipc_message *message)
         step(lab, &event);
 }
 
-static void on_socket_gone(void *arg)
-{
-    (void)arg;
-}
-
 static void on_gone(void *arg, const char *why)
 {
     struct lab *lab = arg;
@@ -157,9 +152,8 @@ static bool find_check(const struct lab *lab, const char *name, uint8_t *ret)
     return name[0] >= 'a' && *ret < lab->config.check_count;
 }
 
-static void on_result(void *arg, const struct ipc_result *result)
+static void on_result(struct lab *lab, const struct ipc_result *result)
 {
-    struct lab *lab = arg;
     struct event event = {.type = EVENT_CHECK};
     MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, result, sizeof(*result)));
     MUST(memchr(result->detail, '\0', sizeof(result->detail)) != NULL);
@@ -170,9 +164,8 @@ static void on_result(void *arg, const struct ipc_result *result)
         step(lab, &event);
 }
 
-static void on_swarm(void *arg, const struct ipc_swarm *swarm)
+static void on_swarm(struct lab *lab, const struct ipc_swarm *swarm)
 {
-    struct lab *lab = arg;
     struct event event = {.type = EVENT_SWARM, .swarm = {.report = &lab->swarm}};
     MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, swarm, sizeof(*swarm)));
     if (!find_check(lab, swarm->check, &event.swarm.check))
@@ -185,37 +178,21 @@ static void on_swarm(void *arg, const struct ipc_swarm *swarm)
     step(lab, &event);
 }
 
+static void on_report(void *arg, const union ipc_checker_report *report)
+{
+    if (report->type == IPC_CHECKER_RESULT)
+        on_result(arg, &report->result);
+    if (report->type == IPC_CHECKER_SWARM)
+        on_swarm(arg, &report->swarm);
+    MUST(report->type != IPC_CHECKER_SERVICE || report->service.state < IPC_SERVICE_STATE_COUNT);
+    MUST(report->type != IPC_CHECKER_HOOK_RESULT || report->hook.wait_s <= IPC_HOOK_WAIT_MAX_S);
+    MUST(report->type != IPC_CHECKER_NOTIFY_RESULT ||
+         report->notify.end <= IPC_NOTIFY_WITHOUT_USER);
+    MUST(report->type != IPC_POOL_TENANTS || report->tenants.count <= TENANTS_MAX);
+    MUST(report->type != IPC_POOL_MISTAKES || report->mistakes.count <= IPC_MISTAKES_MAX);
+}
+
 /* The engine goes on without it: the last results count. */
-static void on_service(void *arg, const struct ipc_service *service)
-{
-    (void)arg;
-    MUST(service->state < IPC_SERVICE_STATE_COUNT);
-}
-
-static void on_hook(void *arg, const struct ipc_hook_result *result)
-{
-    (void)arg;
-    MUST(result->wait_s <= IPC_HOOK_WAIT_MAX_S);
-}
-
-static void on_notify(void *arg, const struct ipc_notify_result *result)
-{
-    (void)arg;
-    MUST(result->end <= IPC_NOTIFY_WITHOUT_USER);
-}
-
-static void on_tenants(void *arg, const struct ipc_tenants *tenants)
-{
-    (void)arg;
-    MUST(tenants->count <= TENANTS_MAX);
-}
-
-static void on_mistakes(void *arg, const struct ipc_mistakes *mistakes)
-{
-    (void)arg;
-    MUST(mistakes->count <= IPC_MISTAKES_MAX);
-}
-
 static void on_checker_gone(void *arg, const char *why)
 {
     const struct lab *lab = arg;
@@ -449,16 +426,7 @@ static void open_lab(struct lab *lab)
         .message = on_message, .gone = on_gone, .will = on_will, .arg = lab};
     const int bytes = BUFFER;
     int ends[2];
-    const struct checker_link_handlers checker = {.result = on_result,
-                                                  .swarm = on_swarm,
-                                                  .service = on_service,
-                                                  .hook = on_hook,
-                                                  .notify = on_notify,
-                                                  .tenants = on_tenants,
-                                                  .mistakes = on_mistakes,
-                                                  .gone = on_checker_gone,
-                                                  .socket_gone = on_socket_gone,
-                                                  .arg = lab};
+    const struct checker_link_handlers checker = {on_report, on_checker_gone, lab};
     core_guard_config((uint8_t)(1 + input_below(&lab->input, 3)), VIPS, &lab->config);
     lab->config.check_count = input_below(&lab->input, CHECKS + 1);
     lab->config.first_result_ns = NS_PER_S;

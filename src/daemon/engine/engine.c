@@ -175,25 +175,6 @@ static void on_keeper_gone(void *arg, const char *why)
     /* Otherwise on_prepare() starts the shutdown, because the core may be handling an event now. */
 }
 
-/* The last check results stay in force until the daemon exits; status shows `checker_lost`. */
-static void on_checker_gone(void *arg, const char *why)
-{
-    struct engine *engine = arg;
-
-    from_checker_lose_swarm(engine);
-    log_error("lost the checker: %s; exiting so that the daemon can be restarted", why);
-    parent_link_request(&engine->links.parent, IPC_PARENT_RESTART);
-}
-
-/* Only Docker can start the container again, and it may still be down. */
-static void on_socket_gone(void *arg)
-{
-    const struct engine *engine = arg;
-
-    if (core_is_dispensable(engine->core))
-        on_checker_gone(arg, "its mount of Docker's socket is outdated, as after an upgrade");
-}
-
 static void on_request(void *arg, const struct control_request *request, struct pack *pack)
 {
     struct engine *engine = arg;
@@ -253,11 +234,7 @@ static int open_inputs(struct engine *engine, const struct engine_descriptors *d
                                                 .arg = engine};
     const struct parent_link_handlers parent = {reload_on_configuration, reload_on_failure,
                                                 peering_on_seeds, engine};
-    const struct checker_link_handlers checker = {from_checker_result,  from_checker_swarm,
-                                                  from_checker_service, cloud_hook_on_result,
-                                                  from_checker_notify,  pools_on_tenants,
-                                                  pools_on_mistakes,    on_checker_gone,
-                                                  on_socket_gone,       engine};
+    const struct checker_link_handlers checker = {from_checker_message, from_checker_gone, engine};
     const struct control_source control = {on_request, egress_link_request_counts, engine};
 
     engine->pools.inventories.send = parcels_send;

@@ -94,9 +94,8 @@ void cloud_hook_step(struct engine *engine)
     call_due_hook(engine, now);
 }
 
-void cloud_hook_on_result(void *arg, const struct ipc_hook_result *result)
+void cloud_hook_on_result(struct engine *engine, const struct ipc_hook_result *result)
 {
-    struct engine *engine = arg;
     const int vip = conf_vip_index(&engine->conf, result->vip);
     struct assignment_cluster cluster;
 

@@ -18,9 +18,8 @@ static bool find_check(const struct engine *engine, const char *name, uint32_t g
     return check >= 0 && generation >= engine->inputs.checks[check].since;
 }
 
-void from_checker_result(void *arg, const struct ipc_result *result)
+static void on_result(struct engine *engine, const struct ipc_result *result)
 {
-    struct engine *engine = arg;
     struct event event = {.type = EVENT_CHECK,
                           .check = {.passed = result->outcome == IPC_OUTCOME_OK,
                                     .is_final = result->outcome == IPC_OUTCOME_GONE}};
@@ -55,9 +54,8 @@ static void feed_swarm(struct engine *engine)
     step_feed(engine, &event);
 }
 
-void from_checker_swarm(void *arg, const struct ipc_swarm *swarm)
+static void on_swarm(struct engine *engine, const struct ipc_swarm *swarm)
 {
-    struct engine *engine = arg;
     uint8_t check;
 
     if (!find_check(engine, swarm->check, swarm->generation, &check))
@@ -87,9 +85,8 @@ static void report_service(struct engine *engine, uint8_t vip, enum reason reaso
                                              .reason = reason});
 }
 
-void from_checker_service(void *arg, const struct ipc_service *service)
+static void on_service(struct engine *engine, const struct ipc_service *service)
 {
-    struct engine *engine = arg;
     const uint32_t id = name_id(service->vip);
     const int vip = conf_vip_index(&engine->conf, service->vip);
 
@@ -108,19 +105,46 @@ void from_checker_service(void *arg, const struct ipc_service *service)
         report_service(engine, (uint8_t)vip, REASON_SERVICE_STARTED);
 }
 
-void from_checker_notify(void *arg, const struct ipc_notify_result *result)
-{
-    struct engine *engine = arg;
-
-    notify_faults_note(&engine->hooks.notify_faults, result);
-}
-
-void from_checker_lose_swarm(struct engine *engine)
+/* Withdraws this node's swarm report after the checker has been lost. */
+static void lose_swarm(struct engine *engine)
 {
     if (engine->inputs.swarm.is_current) {
         engine->inputs.swarm = (struct swarm_report){.own_key = engine->inputs.swarm.own_key};
         feed_swarm(engine);
     }
+}
+
+/* The last check results stay in force until the daemon exits; status shows `checker_lost`. */
+void from_checker_gone(void *arg, const char *why)
+{
+    struct engine *engine = arg;
+
+    lose_swarm(engine);
+    log_error("lost the checker: %s; exiting so that the daemon can be restarted", why);
+    parent_link_request(&engine->links.parent, IPC_PARENT_RESTART);
+}
+
+void from_checker_message(void *arg, const union ipc_checker_report *report)
+{
+    struct engine *engine = arg;
+
+    if (report->type == IPC_CHECKER_RESULT)
+        on_result(engine, &report->result);
+    else if (report->type == IPC_CHECKER_SWARM)
+        on_swarm(engine, &report->swarm);
+    else if (report->type == IPC_CHECKER_SERVICE)
+        on_service(engine, &report->service);
+    else if (report->type == IPC_CHECKER_HOOK_RESULT)
+        cloud_hook_on_result(engine, &report->hook);
+    else if (report->type == IPC_CHECKER_NOTIFY_RESULT)
+        notify_faults_note(&engine->hooks.notify_faults, &report->notify);
+    else if (report->type == IPC_POOL_TENANTS)
+        pools_on_tenants(engine, &report->tenants);
+    else if (report->type == IPC_POOL_MISTAKES)
+        pools_on_mistakes(engine, &report->mistakes);
+    /* Only Docker can start the container again, and it may still be down. The report repeats. */
+    else if (report->type == IPC_POOL_SOCKET_DELETED && core_is_dispensable(engine->core))
+        from_checker_gone(engine, "its mount of Docker's socket is outdated, as after an upgrade");
 }
 
 /* Skips a check whose failure raises the priority: a stall must not attract a VIP. */
@@ -177,7 +201,7 @@ void from_checker_every_second(struct engine *engine)
     if (!was_stalled)
         log_warning("the checker does not respond; this node's checks count as failed until they "
                     "pass again");
-    from_checker_lose_swarm(engine);
+    lose_swarm(engine);
     EACH_BIT (check, checks)
         fail_stalled_check(engine, check);
 }

@@ -80,14 +80,10 @@ void from_keeper_message(void *arg, const struct ipc_message *message);
 
 /* --- from_checker.c --- */
 
-void from_checker_result(void *arg, const struct ipc_result *result);
-void from_checker_swarm(void *arg, const struct ipc_swarm *swarm);
-void from_checker_service(void *arg, const struct ipc_service *service);
-void from_checker_notify(void *arg, const struct ipc_notify_result *result);
+void from_checker_message(void *arg, const union ipc_checker_report *report);
+void from_checker_gone(void *arg, const char *why);
 /* Fails the checks while the checker is stalled [SPEC R55]. Call every second. */
 void from_checker_every_second(struct engine *engine);
-/* Withdraws this node's swarm report after the checker has been lost. */
-void from_checker_lose_swarm(struct engine *engine);
 
 /* --- reload.c --- */
 
@@ -106,7 +102,7 @@ void reload_advance(struct engine *engine);
 void cloud_hook_step(struct engine *engine);
 
 /* Processes the result of a hook call. */
-void cloud_hook_on_result(void *arg, const struct ipc_hook_result *result);
+void cloud_hook_on_result(struct engine *engine, const struct ipc_hook_result *result);
 
 /* --- orphan.c --- */
 

@@ -54,25 +54,9 @@ void checker_link_send(struct checker_link *link, struct ipc_hook_call *call)
 static bool on_message(void *arg)
 {
     struct checker_link *link = arg;
-    const union ipc_checker_report *report = &link->inbox;
 
     link->forked_until = (struct mono){0}; /* the checker has run */
-    if (report->type == IPC_CHECKER_RESULT)
-        link->handlers.result(link->handlers.arg, &report->result);
-    else if (report->type == IPC_CHECKER_SERVICE)
-        link->handlers.service(link->handlers.arg, &report->service);
-    else if (report->type == IPC_CHECKER_HOOK_RESULT)
-        link->handlers.hook(link->handlers.arg, &report->hook);
-    else if (report->type == IPC_CHECKER_NOTIFY_RESULT)
-        link->handlers.notify(link->handlers.arg, &report->notify);
-    else if (report->type == IPC_POOL_TENANTS)
-        link->handlers.tenants(link->handlers.arg, &report->tenants);
-    else if (report->type == IPC_POOL_MISTAKES)
-        link->handlers.mistakes(link->handlers.arg, &report->mistakes);
-    else if (report->type == IPC_POOL_SOCKET_DELETED)
-        link->handlers.socket_gone(link->handlers.arg);
-    else
-        link->handlers.swarm(link->handlers.arg, &report->swarm);
+    link->handlers.message(link->handlers.arg, &link->inbox);
     return true;
 }
 

@@ -8,17 +8,9 @@
 #include "ipc/checker.h"
 
 struct checker_link_handlers {
-    void (*result)(void *arg, const struct ipc_result *result);
-    void (*swarm)(void *arg, const struct ipc_swarm *swarm);
-    void (*service)(void *arg, const struct ipc_service *service);
-    void (*hook)(void *arg, const struct ipc_hook_result *result);
-    void (*notify)(void *arg, const struct ipc_notify_result *result);
-    void (*tenants)(void *arg, const struct ipc_tenants *tenants);
-    void (*mistakes)(void *arg, const struct ipc_mistakes *mistakes);
+    void (*message)(void *arg, const union ipc_checker_report *report);
     /* Called when the link is lost for good. `why` is a phrase for the log. */
     void (*gone)(void *arg, const char *why);
-    /* Called repeatedly while the mount of Docker's socket is of a deleted file. */
-    void (*socket_gone)(void *arg);
     void *arg;
 };
 

@@ -20,9 +20,8 @@ static bool is_candidate_for(const struct engine *engine, uint8_t vip)
     return section->pool != 0 && (section->candidates >> engine->core_config.self & 1) != 0;
 }
 
-void pools_on_tenants(void *arg, const struct ipc_tenants *tenants)
+void pools_on_tenants(struct engine *engine, const struct ipc_tenants *tenants)
 {
-    struct engine *engine = arg;
     const int vip = conf_vip_index(&engine->conf, tenants->vip);
 
     if (vip >= 0 && is_candidate_for(engine, (uint8_t)vip)) {
@@ -34,9 +33,9 @@ void pools_on_tenants(void *arg, const struct ipc_tenants *tenants)
     }
 }
 
-void pools_on_mistakes(void *arg, const struct ipc_mistakes *mistakes)
+void pools_on_mistakes(struct engine *engine, const struct ipc_mistakes *mistakes)
 {
-    struct pools *pools = &((struct engine *)arg)->pools;
+    struct pools *pools = &engine->pools;
     const size_t length = ipc_length(mistakes);
 
     if (pools->is_silent) {

@@ -50,8 +50,8 @@ struct engine;
 
 /* --- pools.c --- */
 
-void pools_on_tenants(void *arg, const struct ipc_tenants *tenants);
-void pools_on_mistakes(void *arg, const struct ipc_mistakes *mistakes);
+void pools_on_tenants(struct engine *engine, const struct ipc_tenants *tenants);
+void pools_on_mistakes(struct engine *engine, const struct ipc_mistakes *mistakes);
 /* Notices when the checker no longer watches the containers. Call every second. */
 void pools_every_second(struct engine *engine);
 /* Forgets the tenants of the slots in `vips`, after a reload has changed them. */

@@ -287,7 +287,7 @@ static int finish(struct keeper *keeper, bool removed)
     if (!stopped)
         send_will(keeper, removed, ended);
     if (removed)
-        followers_close(keeper);
+        virtual_mac_close(keeper);
     listen_close(keeper);
     overhear_close(&keeper->overhear);
     free(keeper->reload.offer);

@@ -18,7 +18,7 @@
  *   settle         acts on changes of links and addresses
  *   holding        adds and renews addresses, and enforces their deadlines
  *   addresses      sends batches of address changes, and removes addresses
- *   followers      the table of kernel objects that move with a VIP
+ *   followers      the kernel objects that move with a VIP
  *   updates        records changes of links and addresses
  *   inspect        finds faults of the host's network that move no VIP
  *   address_order  computes the scope and position of an IPv4 address
@@ -147,7 +147,7 @@ static int open_kernel(struct keeper *keeper)
         vrrp_watch_open(&keeper->vrrp_watch);
         pinger_open(&keeper->pinger);
         sibling_open(keeper);
-        followers_open(keeper);
+        virtual_mac_open(keeper);
     }
     if (result == 0)
         result = will_open(&keeper->will, &keeper->conf, keeper->self);

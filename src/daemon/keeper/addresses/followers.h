@@ -6,15 +6,8 @@
 
 struct keeper;
 
-/* Opens the descriptors that can no longer be opened once the sandbox is active. */
-void followers_open(struct keeper *keeper);
-/* Removes objects that would outlive the process. Call it after all addresses are gone. */
-void followers_close(struct keeper *keeper);
-/* Removes what an earlier run left behind. Does not need followers_open(). */
+/* Removes what an earlier run left behind. Does not need virtual_mac_open(). */
 void followers_remove_leftovers(struct keeper *keeper);
-
-/* Runs just before the VIP's addresses are added. If adding them fails, followers_remove() runs. */
-void followers_prepare(struct keeper *keeper, unsigned vip);
 
 /* Adds the followers of a held VIP. Called again after a reload. */
 void followers_add(struct keeper *keeper, unsigned vip);

@@ -246,7 +246,7 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
     vip_note_renewed(state, start_ns, vip_lifetime_s(state, deadline_ns, start_ns));
     if (result == 0) {
         services_note_vip(keeper, vip, true);
-        followers_prepare(keeper, vip);
+        virtual_mac_prepare(keeper, vip);
         result = add_all_batches(keeper, vip, deadline_ns);
     }
     /* The address may be ours after all, if a netlink notification was lost. */

@@ -51,10 +51,14 @@ struct virtual_macs {
     struct virtual_mac_fault reported[VIPS_MAX]; /* as last reported to the engine */
 };
 
-/* Follower hooks; see followers.c. */
+/* Opens the netlink socket, which can no longer be opened once the sandbox is active. */
 void virtual_mac_open(struct keeper *keeper);
+/* Removes the tables that would outlive the process. Call it after all addresses are gone. */
 void virtual_mac_close(struct keeper *keeper);
+/* Call it just before adding the VIP's addresses, and virtual_mac_remove() if that fails. */
 void virtual_mac_prepare(struct keeper *keeper, unsigned vip);
+
+/* Follower hooks; see followers.c. */
 void virtual_mac_add(struct keeper *keeper, unsigned vip);
 void virtual_mac_remove(struct keeper *keeper, unsigned vip);
 void virtual_mac_after_reload(struct keeper *keeper);

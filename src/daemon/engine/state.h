@@ -6,7 +6,7 @@
  */
 #pragma once
 
-#include "base/base.h"
+#include "base/clock.h"
 #include "core/view.h"
 #include "diagnosis/diagnosis.h"
 #include "history/history.h"

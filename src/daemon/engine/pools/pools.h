@@ -2,7 +2,7 @@
 /* pools: what the engine knows about the services that request pool addresses. */
 #pragma once
 
-#include "pools/egress_link.h"
+#include "ipc/connections.h"
 #include "pools/inventories.h"
 
 /* Who wants a pool address. */
@@ -33,6 +33,13 @@ struct pool_address {
     uint32_t shown_id;    /* id of the service that status shows */
     bool is_ready;        /* that service has a ready container */
     struct mono since;    /* when `shown_id` or `is_ready` last changed */
+};
+
+/* State of egress_link.c. */
+struct egress_link {
+    uint32_t vips;      /* bit per VIP for which a container on this node has had the label */
+    uint32_t elsewhere; /* those of them that another node holds, as last sent */
+    const struct ipc_egress_counts *counts; /* NULL unless a status reply is being packed */
 };
 
 struct pools {

@@ -75,8 +75,8 @@ static void carry_out(struct lab *lab, const struct action *action)
         keeper_link_announce(&lab->link, vip, action->address.index);
         break;
     case ACTION_PROBE:
-        keeper_link_probe(&lab->link, KEEPER_SLOT_PROBE,
-                          (struct ipc_message){.type = IPC_PROBE, .vip = vip});
+        keeper_link_send(&lab->link, KEEPER_SLOT_PROBE,
+                         (struct ipc_message){.type = IPC_PROBE, .vip = vip});
         break;
     case ACTION_PROBE_NEIGHBOURS:
     case ACTION_LINK_TEST:
@@ -85,7 +85,7 @@ static void carry_out(struct lab *lab, const struct action *action)
         keeper_link_try_send(&lab->link, &(struct ipc_message){.type = IPC_LINK_PROBE, .vip = vip});
         break;
     case ACTION_VERIFY:
-        keeper_link_probe(
+        keeper_link_send(
             &lab->link, KEEPER_SLOT_VERIFY,
             (struct ipc_message){.type = IPC_VERIFY, .vip = vip, .address = action->address.index});
         break;

@@ -285,9 +285,8 @@ static void warn_of_key_mismatch(struct engine *engine)
 {
     bool any_silent = false;
 
-    for (uint8_t n = 0; n < engine->conf.node_count; n++) {
-        if (n == engine->core_config.self || (conf_nodes(&engine->conf) >> n & 1) == 0 ||
-            engine_node(engine, n).state != MEMBER_UNKNOWN)
+    EACH_BIT (n, engine_peers(engine)) {
+        if (engine_node(engine, n).state != MEMBER_UNKNOWN)
             continue;
         any_silent = true;
         if (engine->network.wire.peers[n].mac_failures > 0 &&

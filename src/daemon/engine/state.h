@@ -123,3 +123,11 @@ static inline bool engine_is_live(const struct engine *engine, uint8_t node)
 
     return state == MEMBER_ALIVE || state == MEMBER_SUSPECT;
 }
+
+/* A VIP's interface counts as up until the keeper reports otherwise. */
+static inline bool engine_has_link(const struct engine *engine, uint8_t vip)
+{
+    const unsigned state = engine->inputs.interfaces[vip].reason;
+
+    return state == 0 || state == IPC_LINK_UP;
+}

@@ -6,12 +6,6 @@
 
 #include "engine/convert.h"
 
-static void add_pool_facts(const struct engine *engine, uint8_t vip, struct verdict_facts *facts)
-{
-    facts->is_wanted = engine->pools.addresses[vip].is_wanted;
-    facts->is_starting = engine->pools.addresses[vip].is_starting;
-}
-
 /* Does the configuration ask for a standby? */
 static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
 {
@@ -19,12 +13,6 @@ static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
     const bool has_several = (conf->is_open && !vip->is_restricted) || (named & (named - 1)) != 0;
 
     return conf->min_nodes > 1 && has_several;
-}
-
-static bool has_failed_link(const struct engine *engine, uint8_t vip)
-{
-    return engine->inputs.interfaces[vip].reason != 0 &&
-           engine->inputs.interfaces[vip].reason != IPC_LINK_UP;
 }
 
 /* Returns true if the VIP has role checks, and each follows a global Swarm service. Any other role,
@@ -52,17 +40,19 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
     struct verdict_facts ret = {
         .service_failed = service->state == IPC_SERVICE_FAILED &&
                           service->vip == engine->core_config.vips[vip].id,
-        .link_failed = has_failed_link(engine, vip),
+        .link_failed = !engine_has_link(engine, vip),
         .needs_no_standby = !wants_standby(&engine->conf, &engine->conf.vips[vip]),
         .expects_role = engine->conf.vips[vip].pool == 0 && follows_global_service(engine, vip) &&
                         !verdict_allows_update(previous, engine->now),
         .unserved_since = verdict_serves(previous->value) ? MONO_NEVER : previous->since,
     };
 
-    if (engine->conf.vips[vip].pool != 0)
-        add_pool_facts(engine, vip, &ret);
-    else
+    if (engine->conf.vips[vip].pool != 0) {
+        ret.is_wanted = engine->pools.addresses[vip].is_wanted;
+        ret.is_starting = engine->pools.addresses[vip].is_starting;
+    } else {
         ret.is_migrating = mono_before(engine->now, engine->requests.migration_ends);
+    }
     return ret;
 }
 
@@ -123,7 +113,7 @@ static void describe(struct engine *engine, uint8_t vip, const struct finding *f
         .service = service,
         .link = link};
 
-    if (has_failed_link(engine, vip))
+    if (!engine_has_link(engine, vip))
         text_link(&engine->inputs.interfaces[vip], link);
     engine->diagnosis.failures.vips[vip].unfit = finding->nodes[finding->cause];
     engine->diagnosis.verdict_checks[vip] = check;

@@ -68,10 +68,9 @@ enum conf_notify_when vrrp_state_next(struct vrrp_state *state, const struct vrr
 static enum check_state check_state(const struct engine *engine, uint8_t check, uint32_t vips)
 {
     const struct conf_check *section = &engine->conf.checks[check];
-    struct check_view view;
 
-    core_view_check(engine->core, check, engine->now, &view);
-    return section->vips == 0 || (section->vips & vips) != 0 ? view.state : CHECK_OK;
+    return section->vips == 0 || (section->vips & vips) != 0 ? engine_check(engine, check).state
+                                                             : CHECK_OK;
 }
 
 static uint8_t priority_of(const struct engine *engine, uint8_t vip)
@@ -135,11 +134,8 @@ static void add_health(const struct engine *engine, uint8_t vip, struct vrrp_fac
         facts->is_undecided |= state == CHECK_UNKNOWN;
         facts->is_faulty |= state == CHECK_FAILED && check->weight == 0 && !check->role;
     }
-    for (uint8_t i = 0; i < engine->conf.vip_count; i++) {
-        const unsigned reason = engine->inputs.interfaces[i].reason;
-
-        facts->is_faulty |= (group >> i & 1) != 0 && reason != 0 && reason != IPC_LINK_UP;
-    }
+    for (uint8_t i = 0; i < engine->conf.vip_count; i++)
+        facts->is_faulty |= (group >> i & 1) != 0 && !engine_has_link(engine, i);
 }
 
 static struct vrrp_facts gather_facts(const struct engine *engine, uint8_t vip)

@@ -7,12 +7,6 @@
 /* How long a holder waits for the VIP's network to return. */
 #define NETWORK_WAIT_NS (2 * NS_PER_S)
 
-/* An interface counts as up until the keeper reports otherwise. */
-static bool is_up(const struct ipc_message *link)
-{
-    return link->reason == 0 || link->reason == IPC_LINK_UP;
-}
-
 void from_keeper_start(struct engine *engine)
 {
     for (uint8_t vip = 0; vip < engine->core_config.vip_count; vip++) {
@@ -23,7 +17,7 @@ void from_keeper_start(struct engine *engine)
             /* prevents a claim before the keeper has found an interface */
             link->reason = IPC_LINK_NOWHERE;
         }
-        if (!is_up(link))
+        if (!engine_has_link(engine, vip))
             step_feed(engine, &event); /* the link went down before the core started */
         event = (struct event){
             .type = EVENT_MAC,
@@ -65,14 +59,14 @@ static bool holds_without_network(const struct engine *engine, uint8_t vip, stru
 static void update_link(struct engine *engine, uint8_t vip, struct ipc_message link)
 {
     struct mono *stranded = &engine->inputs.no_network_since[vip];
-    const bool was_up = is_up(&engine->inputs.interfaces[vip]) || stranded->ns != 0;
+    const bool was_up = engine_has_link(engine, vip) || stranded->ns != 0;
     const struct mono since = stranded->ns != 0 ? *stranded : clock_now();
     struct event event = {.type = EVENT_LINK, .link = {.vip = vip}};
 
     engine->inputs.interfaces[vip] = link;
     engine->has_changed = true;
     *stranded = was_up && holds_without_network(engine, vip, since) ? since : (struct mono){0};
-    event.link.up = is_up(&link) || stranded->ns != 0;
+    event.link.up = engine_has_link(engine, vip) || stranded->ns != 0;
     if (event.link.up == was_up)
         return;
     engine->inputs.link_changed[vip] = clock_now();

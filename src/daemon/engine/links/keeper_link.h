@@ -98,10 +98,10 @@ void keeper_link_set_sole(struct keeper_link *link, uint8_t vip, bool is_sole);
 /* Announces one address of the VIP, or ALL_ADDRESSES. Unsent requests for two different addresses
  * are merged into ALL_ADDRESSES. */
 void keeper_link_announce(struct keeper_link *link, uint8_t vip, uint16_t index);
-/* Sends the request for a probe, which belongs in `slot`. None may be dropped, because the probe
- * would then count as unanswered [SPEC R163]. */
-void keeper_link_probe(struct keeper_link *link, enum keeper_link_slot slot,
-                       struct ipc_message message);
+/* Sends a message, or queues it in place of an older one in `slot`. Use it for probes: one that was
+ * dropped would count as unanswered [SPEC R163]. */
+void keeper_link_send(struct keeper_link *link, enum keeper_link_slot slot,
+                      struct ipc_message message);
 void keeper_link_sync(struct keeper_link *link);
 /* Sends a message now, or drops it if the socket is full. For messages that are useless when late,
  * such as replies to link probes. */

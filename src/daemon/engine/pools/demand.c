@@ -12,14 +12,9 @@
 /* Returns true for a node that is down, and has not been forgotten or removed. */
 static bool is_away(const struct engine *engine, uint32_t node_id)
 {
-    EACH_BIT (node, conf_nodes(&engine->conf)) {
-        struct node_view view;
-
-        if (engine->core_config.nodes[node].id != node_id)
-            continue;
-        core_view_node(engine->core, node, engine->now, &view);
-        return view.state != MEMBER_ALIVE && view.state != MEMBER_SUSPECT;
-    }
+    EACH_BIT (node, conf_nodes(&engine->conf))
+        if (engine->core_config.nodes[node].id == node_id)
+            return !engine_is_live(engine, node);
     return false;
 }
 

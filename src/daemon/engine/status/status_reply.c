@@ -90,9 +90,8 @@ static void pack_last_result(const struct engine *engine, uint8_t index,
 static void pack_check(const struct engine *engine, uint8_t index, struct pack *pack)
 {
     const struct conf_check *check = &engine->conf.checks[index];
-    struct check_view view;
+    const struct check_view view = engine_check(engine, index);
 
-    core_view_check(engine->core, index, engine->now, &view);
     pack_map(pack);
     pack_key_text(pack, STATUS_KEY(check, name), check->name);
     pack_key_text(pack, STATUS_KEY(check, kind),

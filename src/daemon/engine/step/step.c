@@ -76,7 +76,7 @@ static void request_link_test(struct keeper_link *keeper, const struct action *a
     if (action->test.probes_hosts)
         keeper_link_try_send(keeper, &survey);
     if (action->test.probes_peers)
-        keeper_link_probe(keeper, KEEPER_SLOT_ECHO, echo);
+        keeper_link_send(keeper, KEEPER_SLOT_ECHO, echo);
 }
 
 static void request_verify(struct engine *engine, const struct action *action)
@@ -88,7 +88,7 @@ static void request_verify(struct engine *engine, const struct action *action)
         message.type = IPC_PING;
         message.node = action->address.holder;
     }
-    keeper_link_probe(&engine->links.keeper, KEEPER_SLOT_VERIFY, message);
+    keeper_link_send(&engine->links.keeper, KEEPER_SLOT_VERIFY, message);
 }
 
 /* Passes on all deadlines of a step together, because equal ones need no message. The keeper is
@@ -123,12 +123,8 @@ static bool has_sent_any(const struct engine *engine, uint64_t sent, uint64_t re
 
     if (sent == wanted)
         return true;
-    for (uint8_t peer = 0; peer < engine->core_config.node_count; peer++) {
-        const struct node_view view = engine_node(engine, peer);
-
-        live |= (uint64_t)(view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT) << peer;
-    }
-    live &= wanted;
+    EACH_BIT (peer, wanted)
+        live |= (uint64_t)engine_is_live(engine, peer) << peer;
     return live != 0 ? (sent & live) != 0 : refused != wanted;
 }
 
@@ -198,15 +194,15 @@ static void execute_action(struct engine *engine, const struct action *action)
         send_preserve_order(engine, &action->preserve);
         break;
     case ACTION_PROBE:
-        keeper_link_probe(keeper, KEEPER_SLOT_PROBE,
-                          (struct ipc_message){.type = IPC_PROBE, .vip = vip});
+        keeper_link_send(keeper, KEEPER_SLOT_PROBE,
+                         (struct ipc_message){.type = IPC_PROBE, .vip = vip});
         break;
     case ACTION_PROBE_NEIGHBOURS:
-        keeper_link_probe(keeper, KEEPER_SLOT_NEIGHBOURS,
-                          link_message(IPC_PROBE_NEIGHBOURS, action));
+        keeper_link_send(keeper, KEEPER_SLOT_NEIGHBOURS,
+                         link_message(IPC_PROBE_NEIGHBOURS, action));
         break;
     case ACTION_LINK_PROBE:
-        keeper_link_probe(keeper, KEEPER_SLOT_LINK_PROBE, link_message(IPC_LINK_PROBE, action));
+        keeper_link_send(keeper, KEEPER_SLOT_LINK_PROBE, link_message(IPC_LINK_PROBE, action));
         break;
     case ACTION_LINK_REPLY:
         request_link_reply(keeper, action);

@@ -54,8 +54,8 @@ static void test_each_request_is_one_message(void **state)
     keeper_link_add(&pair.link, 1, (struct mono){500});
     keeper_link_deadline(&pair.link, 1, (struct mono){600}, false);
     keeper_link_announce(&pair.link, 1, ALL_ADDRESSES);
-    keeper_link_probe(&pair.link, KEEPER_SLOT_PROBE,
-                      (struct ipc_message){.type = IPC_PROBE, .vip = 2});
+    keeper_link_send(&pair.link, KEEPER_SLOT_PROBE,
+                     (struct ipc_message){.type = IPC_PROBE, .vip = 2});
     keeper_link_remove(&pair.link, 1);
     keeper_link_stopped(&pair.link);
     add = read_message(&pair);
@@ -376,8 +376,8 @@ static void test_what_waits_of_a_vip_that_goes_is_forgotten_and_the_rest_comes_a
     switch_pair(&pair);
     assert_int_equal(ipc_receive_raw(pair.keeper, &message, sizeof(message)), -EAGAIN);
     pair.link.channel.blocked = false;
-    keeper_link_probe(&pair.link, KEEPER_SLOT_PROBE,
-                      (struct ipc_message){.type = IPC_PROBE, .vip = 0});
+    keeper_link_send(&pair.link, KEEPER_SLOT_PROBE,
+                     (struct ipc_message){.type = IPC_PROBE, .vip = 0});
     message = read_message(&pair);
     assert_int_equal(message.type, IPC_SWITCH);
     assert_int_equal(message.error, 0);
@@ -405,8 +405,8 @@ static void test_a_full_socket_loses_no_probe_and_the_sync_follows_them(void **s
     (void)state;
     open_pair(&pair);
     pair.link.channel.blocked = true;
-    keeper_link_probe(&pair.link, KEEPER_SLOT_LINK_PROBE,
-                      (struct ipc_message){.type = IPC_LINK_PROBE, .vip = 2});
+    keeper_link_send(&pair.link, KEEPER_SLOT_LINK_PROBE,
+                     (struct ipc_message){.type = IPC_LINK_PROBE, .vip = 2});
     keeper_link_sync(&pair.link);
     pair.link.channel.blocked = false;
     keeper_link_remove(&pair.link, 2);
@@ -430,10 +430,10 @@ static void test_what_waits_names_no_node_and_no_vip_that_went(void **state)
     (void)state;
     open_pair(&pair);
     pair.link.channel.blocked = true; /* the keeper does not read for a moment */
-    keeper_link_probe(&pair.link, KEEPER_SLOT_PROBE,
-                      (struct ipc_message){.type = IPC_PROBE, .vip = 0});
-    keeper_link_probe(&pair.link, KEEPER_SLOT_PROBE,
-                      (struct ipc_message){.type = IPC_PROBE, .vip = 1});
+    keeper_link_send(&pair.link, KEEPER_SLOT_PROBE,
+                     (struct ipc_message){.type = IPC_PROBE, .vip = 0});
+    keeper_link_send(&pair.link, KEEPER_SLOT_PROBE,
+                     (struct ipc_message){.type = IPC_PROBE, .vip = 1});
     keeper_link_send_wills(&pair.link, 1U << 2);
     keeper_link_switch(&pair.link, &after, &change);
     pair.link.channel.blocked = false;

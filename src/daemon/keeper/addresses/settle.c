@@ -108,23 +108,15 @@ static const char *describe_fault(const struct interface *interface, char text[s
 {
     char master[IF_NAMESIZE] = "another device";
 
-    switch (interface->up ? IPC_LINK_DOWN : (enum ipc_link)interface->state) {
-    case IPC_LINK_NO_CARRIER:
+    if (interface->state == IPC_LINK_NO_CARRIER)
         return "has no carrier";
-    case IPC_LINK_GONE:
+    if (interface->state == IPC_LINK_GONE)
         return "does not exist";
-    case IPC_LINK_PORT:
-        (void)if_indextoname(interface->port_of, master);
-        (void)snprintf(text, 64, "is a port of %s, so a VIP on it is unreachable", master);
-        return text;
-    case IPC_LINK_DOWN:
-    case IPC_LINK_UP:
-    case IPC_LINK_NOWHERE:
-    case IPC_LINK_NO_IPV6:
-    case IPC_LINK_COUNT:
-        break;
-    }
-    return "is down";
+    if (interface->state != IPC_LINK_PORT)
+        return "is down";
+    (void)if_indextoname(interface->port_of, master);
+    (void)snprintf(text, 64, "is a port of %s, so a VIP on it is unreachable", master);
+    return text;
 }
 
 static void settle_interface(struct keeper *keeper, struct interface *interface)

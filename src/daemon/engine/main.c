@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: MIT
-/* vipgossip-engine: started by vipgossipd, with the descriptors listed in ipc/ipc.h. */
+/* vipgossip-engine: started by vipgossipd, with the descriptors listed in ipc/ipc.h. It inherits
+ * SIGINT, SIGTERM, SIGHUP and SIGPIPE as ignored, so that only the parent stops it. */
 #include <fcntl.h>
-#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "common/array.h"
 #include "engine/engine.h"
 #include "ipc/ipc.h"
 #include "log/log.h"
@@ -31,15 +30,6 @@ static bool was_started_by_parent(void)
         listening == 0)
         return false;
     return fcntl(IPC_FD_CONF, F_GET_SEALS) >= 0;
-}
-
-/* Ignores signals to the process group (Ctrl-C, systemd). The parent stops the engine. */
-static void leave_signals_to_parent(void)
-{
-    static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE};
-
-    for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
-        (void)signal(signals[i], SIG_IGN);
 }
 
 static struct ipc_setup *read_setup(void)
@@ -84,7 +74,6 @@ int main(void)
         log_error("vipgossip-engine is an internal program; run vipgossipd instead");
         return EXIT_USAGE;
     }
-    leave_signals_to_parent();
     sandbox_forbid_dumps(); /* execve() has made the process dumpable again */
     struct ipc_setup *setup = read_setup();
     if (setup == NULL)

@@ -84,10 +84,7 @@ static void plan_rescan(struct members *members, bool is_needed)
 
 static void rescan_by(struct members *members, uint64_t at_ns)
 {
-    if (at_ns < members->earliest_rescan_ns)
-        at_ns = members->earliest_rescan_ns;
-    if (at_ns < members->rescan_ns)
-        members->rescan_ns = at_ns;
+    members->rescan_ns = span_min(members->rescan_ns, span_max(at_ns, members->earliest_rescan_ns));
 }
 
 /* Schedules a rescan when the host's addresses change: a better one may have appeared, or one in

@@ -21,25 +21,21 @@
 #include "state.h"
 
 #include "common/clock.h"
+#include "ipc/alive.h"
 #include "log/log.h"
 
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/timerfd.h>
 
 /* Only reads the timer's setting. A read() could hang, because the engine may make the descriptor
  * blocking, and a write could undo one of the engine's. */
 void holding_refresh_deadlines(struct keeper *keeper)
 {
     const uint64_t now_ns = clock_now_ns(); /* read first, so that a stall shortens the deadline */
-    struct itimerspec left = {0};
+    const uint64_t left_ns = ipc_alive_left_ns(keeper->deadline.fd);
 
-    keeper->deadline.due_ns = 0;
-    if (timerfd_gettime(keeper->deadline.fd, &left) == 0 &&
-        (left.it_value.tv_sec != 0 || left.it_value.tv_nsec != 0))
-        keeper->deadline.due_ns =
-            now_ns + (uint64_t)left.it_value.tv_sec * NS_PER_S + (uint64_t)left.it_value.tv_nsec;
+    keeper->deadline.due_ns = left_ns != 0 ? now_ns + left_ns : 0;
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (keeper->deadline.due_ns > keeper->vips[vip].deadline_ns)
             vip_set_deadline(&keeper->vips[vip], keeper->deadline.due_ns);

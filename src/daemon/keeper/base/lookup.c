@@ -60,3 +60,11 @@ int lookup_in_vip(const struct conf *conf, unsigned vip, const struct conf_addre
             return i;
     return -1;
 }
+
+const struct conf_address *lookup_node_address(const struct conf_node *node, uint8_t family)
+{
+    for (unsigned i = 0; i < node->address_count; i++)
+        if (node->addresses[i].family == family)
+            return &node->addresses[i];
+    return NULL;
+}

@@ -30,3 +30,5 @@ const struct lookup_entry *lookup_next(const struct lookup *lookup,
 
 /* Returns the index of the VIP's address in conf->addresses, or -1. Works on any configuration. */
 int lookup_in_vip(const struct conf *conf, unsigned vip, const struct conf_address *address);
+/* Returns the node's first address of that family, or NULL. */
+const struct conf_address *lookup_node_address(const struct conf_node *node, uint8_t family);

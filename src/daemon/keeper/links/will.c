@@ -108,12 +108,10 @@ static bool send_to(const struct will *will, unsigned node)
 
 unsigned will_send(const struct will *will)
 {
-    uint64_t spacing_ns = will->conf->interval_ns / 8;
+    const uint64_t spacing_ns = span_min(will->conf->interval_ns / 8, SPACING_NS_MAX);
     unsigned notified = 0;
 
     bind_sockets(will);
-    if (spacing_ns > SPACING_NS_MAX)
-        spacing_ns = SPACING_NS_MAX;
     for (unsigned round = 0; round < ROUNDS; round++) {
         unsigned sent = 0;
 

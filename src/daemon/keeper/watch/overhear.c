@@ -6,6 +6,7 @@
  */
 #include "watch/overhear.h"
 
+#include "base/lookup.h"
 #include "common/clock.h"
 #include "common/name.h"
 #include "host/packet.h"
@@ -17,14 +18,6 @@
 /* Rate limit that bounds the cost of a flood. Beacons are repeated, so a loss is harmless. */
 #define READS_MAX 16U
 #define WINDOW_NS (50 * NS_PER_MS)
-
-static bool has_family(const struct conf_node *node, uint8_t family)
-{
-    for (unsigned i = 0; i < node->address_count; i++)
-        if (node->addresses[i].family == family)
-            return true;
-    return false;
-}
 
 static void close_socket(struct overhear *overhear, unsigned index)
 {
@@ -40,7 +33,7 @@ void overhear_update(struct overhear *overhear, const struct conf *conf, unsigne
         if (!conf->is_open)
             close_socket(overhear, i);
         if (overhear->is_wanted[i] || !conf->is_open || !may_listen ||
-            !has_family(&conf->nodes[self], KEEPER_FAMILY(i)))
+            lookup_node_address(&conf->nodes[self], KEEPER_FAMILY(i)) == NULL)
             continue;
         overhear->is_wanted[i] = true;
         overhear->fds[i] =

@@ -39,15 +39,6 @@ static int send_to(const struct keeper *keeper, const struct conf_address *to,
     return ping_send(keeper->pinger.fds[to->family == AF_INET ? 0 : 1], to, ping);
 }
 
-/* Returns the node's first address of that family, or NULL. */
-static const struct conf_address *address_of(const struct conf_node *node, uint8_t family)
-{
-    for (unsigned i = 0; i < node->address_count; i++)
-        if (node->addresses[i].family == family)
-            return &node->addresses[i];
-    return NULL;
-}
-
 void pinger_send(struct keeper *keeper, const struct ipc_message *request)
 {
     const struct conf *conf = &keeper->conf;
@@ -67,7 +58,7 @@ void pinger_send(struct keeper *keeper, const struct ipc_message *request)
     if (send_to(keeper, address, &ping) < 0)
         return;
     ping.kind = PING_TO_HOLDER;
-    address = address_of(&conf->nodes[request->node], address->family);
+    address = lookup_node_address(&conf->nodes[request->node], address->family);
     if (address != NULL)
         (void)send_to(keeper, address, &ping);
 }
@@ -94,7 +85,7 @@ static int find_vip(const struct conf *conf, uint32_t id)
 static void send_confirmation(const struct keeper *keeper, const struct conf_node *standby,
                               uint8_t family, struct ping ping)
 {
-    const struct conf_address *address = address_of(standby, family);
+    const struct conf_address *address = lookup_node_address(standby, family);
 
     ping.kind = PING_CONFIRMATION;
     (void)send_to(keeper, address != NULL ? address : &standby->addresses[0], &ping);

@@ -122,7 +122,6 @@ static void run_timers(struct keeper *keeper)
         request_meet_deadlines(keeper);
     followers_step(keeper);
     services_step(keeper);
-    handover_step(keeper);
     copies_step(keeper);
     link_frames_test_ports(keeper);
     if (now_ns >= keeper->stop_end_ns) {
@@ -167,7 +166,6 @@ static void watch_all(const struct keeper *keeper, struct loop *loop)
     loop_wake_at(loop, followers_next_ns(keeper));
     loop_wake_at(loop, services_next_ns(keeper));
     loop_wake_at(loop, copies_next_ns(&keeper->copies));
-    loop_wake_at(loop, handover_next_ns(keeper));
     loop_wake_at(loop, link_frames_next_ns(keeper));
     if (settle_is_pending(keeper))
         loop_wake_at(loop, loop->now_ns + PENDING_WAIT_MS * NS_PER_MS);

@@ -99,19 +99,6 @@ uint64_t services_stop_wait_ns(const struct keeper *keeper)
     return longest_ns;
 }
 
-uint64_t handover_next_ns(const struct keeper *keeper)
-{
-    uint64_t next_ns = CLOCK_NEVER_NS;
-
-    for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
-        const uint64_t until_ns = keeper->handover.vips[vip].until_ns;
-
-        if (until_ns != 0 && until_ns < next_ns)
-            next_ns = until_ns;
-    }
-    return next_ns;
-}
-
 static void end_wait(struct keeper *keeper, unsigned vip)
 {
     struct handover *handover = &keeper->handover;
@@ -124,7 +111,8 @@ static void end_wait(struct keeper *keeper, unsigned vip)
     handover->vips[vip].is_owed = false;
 }
 
-void handover_step(struct keeper *keeper)
+/* Sends the deferred replies that are due. */
+static void send_replies(struct keeper *keeper)
 {
     const struct handover *handover = &keeper->handover;
     /* A report about an older list may predate the removal of this VIP, or of one that shares a
@@ -230,9 +218,12 @@ uint64_t services_next_ns(const struct keeper *keeper)
 {
     uint64_t next_ns = keeper->services.is_settled ? CLOCK_NEVER_NS : keeper->services.settle_ns;
 
-    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (keeper->services.grace_end_ns[vip] != 0 && keeper->services.grace_end_ns[vip] < next_ns)
-            next_ns = keeper->services.grace_end_ns[vip];
+    for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
+        if (vip < keeper->conf.vip_count && keeper->services.grace_end_ns[vip] != 0)
+            next_ns = span_min(next_ns, keeper->services.grace_end_ns[vip]);
+        if (keeper->handover.vips[vip].until_ns != 0)
+            next_ns = span_min(next_ns, keeper->handover.vips[vip].until_ns);
+    }
     return next_ns;
 }
 
@@ -241,9 +232,10 @@ void services_step(struct keeper *keeper)
     services_report(keeper);
     if (keeper->services.settle_ns == 0)
         keeper->services.settle_ns = clock_now_ns() + GRACE_NS;
-    if (keeper->services.is_settled || clock_now_ns() < keeper->services.settle_ns)
-        return;
-    keeper->services.is_settled = true;
-    if (has_services(keeper))
-        send_list(keeper);
+    if (!keeper->services.is_settled && clock_now_ns() >= keeper->services.settle_ns) {
+        keeper->services.is_settled = true;
+        if (has_services(keeper))
+            send_list(keeper);
+    }
+    send_replies(keeper);
 }

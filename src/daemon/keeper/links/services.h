@@ -25,6 +25,7 @@ void services_note_vip(struct keeper *keeper, unsigned vip, bool is_here);
 void services_report(struct keeper *keeper);
 
 uint64_t services_next_ns(const struct keeper *keeper);
+/* Ends the grace periods, and sends the deferred replies, that are due. */
 void services_step(struct keeper *keeper);
 
 struct handover {
@@ -45,7 +46,3 @@ void services_read(struct keeper *keeper);
 
 /* Returns the longest time for which a reply may be deferred. */
 uint64_t services_stop_wait_ns(const struct keeper *keeper);
-
-uint64_t handover_next_ns(const struct keeper *keeper);
-/* Sends the deferred replies that are due. */
-void handover_step(struct keeper *keeper);

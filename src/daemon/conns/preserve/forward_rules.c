@@ -80,18 +80,6 @@ static void match_not_local(struct nftnl_rule *rule)
     expression_match_local(rule, NFT_CMP_NEQ, 0);
 }
 
-/* Matches packets sent to this host's MAC address that have a VIP address at offset `at`. */
-static void match_vip(struct nftnl_rule *rule, const struct rules_family *family, uint8_t at)
-{
-    const uint8_t host = PACKET_HOST;
-
-    expression_match_ethertype(rule, family->ethertype);
-    expression_load(rule, FIELD_NETWORK(at, conf_family_bytes(family->af)), NFT_REG_1);
-    (void)expression_look_up(rule, family->set_vip);
-    expression_load_meta(rule, NFT_META_PKTTYPE);
-    expression_compare(rule, NFT_CMP_EQ, &host, sizeof(host));
-}
-
 static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)
 {
     const uint32_t limit = htonl(bytes_max);
@@ -180,6 +168,22 @@ static struct nftnl_rule *add_rule(const struct rules *rules, const char *chain)
     return transaction_add_rule(rules->work, chain);
 }
 
+/* Begins an ingress rule for packets sent to this host's MAC address that have a VIP address at
+ * offset `at`. */
+static struct nftnl_rule *add_vip_rule(const struct rules *rules, const struct rules_family *family,
+                                       uint8_t at)
+{
+    struct nftnl_rule *rule = add_rule(rules, RULES_CHAIN_INGRESS);
+    const uint8_t host = PACKET_HOST;
+
+    expression_match_ethertype(rule, family->ethertype);
+    expression_load(rule, FIELD_NETWORK(at, conf_family_bytes(family->af)), NFT_REG_1);
+    (void)expression_look_up(rule, family->set_vip);
+    expression_load_meta(rule, NFT_META_PKTTYPE);
+    expression_compare(rule, NFT_CMP_EQ, &host, sizeof(host));
+    return rule;
+}
+
 static void write_forward(const struct rules *rules)
 {
     struct nftnl_rule *rule = add_rule(rules, RULES_CHAIN_FORWARD);
@@ -225,32 +229,27 @@ static void write_ingress(const struct rules *rules, const struct rules_family *
     struct nftnl_rule *rule;
 
     /* The probe socket has seen the probe. The stack would reply to it or pass it to the engine. */
-    rule = add_rule(rules, RULES_CHAIN_INGRESS);
-    match_vip(rule, family, family->destination);
+    rule = add_vip_rule(rules, family, family->destination);
     expression_match(rule, FIELD_NETWORK(family->source, conf_family_bytes(family->af)), NFT_CMP_EQ,
                      probe_foreign_source(family->af));
     expression_match_protocol(rule, IPPROTO_UDP);
     expression_verdict(rule, NF_DROP, NULL);
     if (rules->relays) {
-        rule = add_rule(rules, RULES_CHAIN_INGRESS);
-        match_vip(rule, family, family->destination);
+        rule = add_vip_rule(rules, family, family->destination);
         relay(rule, rules, family);
     }
-    rule = add_rule(rules, RULES_CHAIN_INGRESS);
-    match_vip(rule, family, family->destination);
+    rule = add_vip_rule(rules, family, family->destination);
     expression_match_protocol(rule, IPPROTO_TCP);
     expression_verdict(rule, NFT_GOTO, family->chain_tcp);
 
-    rule = add_rule(rules, RULES_CHAIN_INGRESS);
-    match_vip(rule, family, family->destination);
+    rule = add_vip_rule(rules, family, family->destination);
     expression_match_protocol(rule, family->icmp);
     expression_match(rule, FIELD_TRANSPORT(0, 1), NFT_CMP_EQ, &family->icmp_too_big);
     expression_verdict(rule, NFT_GOTO, RULES_CHAIN_ICMP);
     if (family->af != AF_INET)
         return;
 
-    rule = add_rule(rules, RULES_CHAIN_INGRESS);
-    match_vip(rule, family, family->source);
+    rule = add_vip_rule(rules, family, family->source);
     expression_match_protocol(rule, family->icmp);
     expression_match(rule, FIELD_TRANSPORT(0, 1), NFT_CMP_EQ, &reply);
     expression_match(rule, FIELD_TRANSPORT(4, 2), NFT_CMP_EQ, &id);

@@ -17,13 +17,6 @@
 
 #define REPORT_AGAIN_NS (10 * NS_PER_MS)
 
-void preserve_context_init(struct preserve_context *context)
-{
-    context->kernel_error = 1;
-    /* Start from the clock, to avoid the serial numbers that an earlier daemon used. */
-    context->serial = (uint32_t)(clock_now_ns() / 1000);
-}
-
 static bool is_vip(const struct conf *conf, unsigned vip, uint32_t id)
 {
     return vip < conf->vip_count && conf->vips[vip].address_count > 0 &&

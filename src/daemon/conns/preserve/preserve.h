@@ -9,9 +9,6 @@
 
 #include "ipc/loop.h"
 
-/* Completes a context in which the first four fields are set, and the rest is zero. */
-void preserve_context_init(struct preserve_context *context);
-
 /* Handles a validated command from the engine. The first one for a VIP allocates its state. */
 void preserve_on_order(struct preserve_context *context, const struct ipc_preserve_order *order);
 void preserve_on_parcel(struct preserve_context *context, const struct ipc_preserve_parcel *parcel);

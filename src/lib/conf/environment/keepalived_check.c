@@ -155,17 +155,15 @@ static const char *weight_of(const struct image_tracked *tracked)
  * images start with any value. */
 static bool is_supported(const struct image_tracked *tracked)
 {
-    struct conf_error unused;
-    const struct conf_place quiet = {NULL, 0, NULL, &unused};
     const struct conf_range range = conf_keyword(CONF_SECTION_CHECK, "weight")->range;
     char interface[16];
     uint64_t weight;
 
-    if (conf_value_interface(&quiet, tracked->interface, interface) < 0)
+    if (conf_value_interface(NULL, tracked->interface, interface) < 0)
         return false;
     if (strcmp(tracked->weight, "0") == 0)
         return !tracked->is_reverse;
-    return conf_value_number(&quiet, tracked->weight + 1, range, &weight) == 0;
+    return conf_value_number(NULL, tracked->weight + 1, range, &weight) == 0;
 }
 
 /* Returns true for the interface of a VIP, which the keeper watches. That includes the name in

@@ -41,13 +41,11 @@ static int read_device(struct conf_virtuals *list, const struct conf_place *plac
 
 static int read_address(struct conf_virtuals *list, const struct conf_place *place, char *item)
 {
-    struct conf_error unused;
-    const struct conf_place trial = {NULL, 0, place->key, &unused};
     if (list->count == CONF_ADDRESSES_MAX)
         return conf_fail(place, "too many addresses at %.64s; the limit is %d", item,
                          CONF_ADDRESSES_MAX);
     struct conf_address *address = &list->all[list->count++].address;
-    if (conf_value_vip_address(&trial, item, address) == 0)
+    if (conf_value_vip_address(NULL, item, address) == 0)
         return 0;
     item[strcspn(item, "/")] = '\0'; /* keepalived also accepts the network address */
     return conf_value_vip_address(place, item, address);

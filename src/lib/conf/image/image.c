@@ -2,7 +2,6 @@
 #include "conf/image.h"
 
 #include "image/list.h"
-#include "model/fail.h"
 #include "parse/value.h"
 
 #include "conf/keywords.h"
@@ -220,14 +219,12 @@ uint8_t image_differing_priority(const struct image_variable *all)
 
 unsigned image_router_id(const struct image_variable *all)
 {
-    struct conf_error unused;
-    const struct conf_place quiet = {NULL, 0, NULL, &unused};
     const struct image_row *first = NULL;
     uint64_t ret = 0;
 
     EACH_VARIABLE (one, all, IMAGE_ROUTER_ID)
         if ((first == NULL || one->row < first) &&
-            conf_value_number(&quiet, one->text, (struct conf_range){1, 255}, &ret) == 0)
+            conf_value_number(NULL, one->text, (struct conf_range){1, 255}, &ret) == 0)
             first = one->row;
     return (unsigned)ret;
 }

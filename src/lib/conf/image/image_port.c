@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "conf/image_port.h"
 
-#include "model/fail.h"
 #include "parse/value.h"
 
 #include "conf/endpoint.h"
@@ -20,15 +19,13 @@
  * network is assumed to have the usual size. */
 static bool parse_network(char *item, const char *mask, struct conf_address *ret)
 {
-    struct conf_error unused;
-    const struct conf_place quiet = {NULL, 0, NULL, &unused};
     char *length = item;
 
     if (!conf_address_parse(strsep(&length, "/"), ret))
         return false;
     const struct conf_range range = {1, conf_address_bits(ret)};
     uint64_t prefix = ret->family == AF_INET ? 24 : 64;
-    (void)conf_value_number(&quiet, length != NULL ? length : mask, range, &prefix);
+    (void)conf_value_number(NULL, length != NULL ? length : mask, range, &prefix);
     ret->prefix = (uint8_t)prefix;
     return true;
 }

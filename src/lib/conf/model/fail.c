@@ -84,6 +84,9 @@ static void hide_urls(struct conf_error *error, const char *format)
 
 int conf_fail(const struct conf_place *place, const char *format, ...)
 {
+    if (place == NULL)
+        return -1;
+
     char *text = place->error->text;
     size_t size = sizeof(place->error->text);
     text[0] = '\0';

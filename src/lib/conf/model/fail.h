@@ -17,7 +17,8 @@ struct conf_place {
     struct conf_error *error;
 };
 
-/* Writes "FILE:LINE: KEY: message" without control characters and secrets. Returns -1. */
+/* Writes "FILE:LINE: KEY: message" without control characters and secrets. Returns -1. A caller
+ * that only tests a value passes NULL as the place. */
 int conf_fail(const struct conf_place *place, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Redacts any secret from `source` that the error message quotes only in part. */

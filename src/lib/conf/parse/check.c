@@ -242,10 +242,8 @@ static int parse_gateway(struct conf_input *in)
 static int parse_weight(struct conf_input *in)
 {
     bool negative = in->text[0] == '-';
-    struct conf_error unused;
-    struct conf_place quiet = {NULL, 0, NULL, &unused};
     uint64_t number;
-    if (conf_value_number(&quiet, in->text + (negative ? 1 : 0), in->key->range, &number) < 0)
+    if (conf_value_number(NULL, in->text + (negative ? 1 : 0), in->key->range, &number) < 0)
         return conf_fail(in->place,
                          "\"%.64s\" is not a valid weight; expected -%d to -1 or 1 to %d", in->text,
                          (int)in->key->range.max, (int)in->key->range.max);

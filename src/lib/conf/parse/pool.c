@@ -40,14 +40,13 @@ const char *conf_pool_refusal(const char *key)
 static bool is_network(const char *word)
 {
     char host[WORD_MAX + 1];
-    struct conf_error unused;
     struct conf_address address;
     uint64_t prefix;
     const int length = (int)strcspn(word, "/");
 
     (void)snprintf(host, sizeof(host), "%.*s", length, word);
     if (word[length] == '\0' || !conf_address_parse(host, &address) ||
-        conf_value_number(&(struct conf_place){.error = &unused}, word + length + 1,
+        conf_value_number(NULL, word + length + 1,
                           (struct conf_range){1, conf_address_bits(&address) - 2U}, &prefix) < 0)
         return false;
     const struct conf_address network = conf_network_bound(address, (unsigned)prefix, false);

@@ -259,12 +259,10 @@ int conf_value_add_vip_address(const struct conf_input *in, const char *text)
 
 static bool is_valid_address(const struct conf_address *address)
 {
-    struct conf_error unused;
-    const struct conf_place quiet = {.error = &unused};
     struct conf_address read;
 
     return (address->family == AF_INET || address->family == AF_INET6) &&
-           conf_value_node_address(&quiet, CONF_ADDRESS_STRING(address), &read) == 0 &&
+           conf_value_node_address(NULL, CONF_ADDRESS_STRING(address), &read) == 0 &&
            memcmp(&read, address, sizeof(read)) == 0;
 }
 

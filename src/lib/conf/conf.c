@@ -46,7 +46,7 @@
  *   typo              recognizes values that would be misread
  *   endpoint          converts to and from socket addresses
  *   address           compares, formats and converts addresses and routes
- *   fail              error messages
+ *   fail              error messages and warnings
  */
 #include "conf/conf.h"
 

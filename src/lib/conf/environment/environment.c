@@ -395,21 +395,20 @@ void conf_environment_adapt(struct conf *conf)
 
 void conf_environment_notes(const char *file, conf_noter *note, void *arg)
 {
+    const struct notes notes = {note, arg};
     char ignored[512];
+
     if (conf_environment_ignored(file, ignored, sizeof(ignored)))
         note(arg, ignored);
-    if (file == NULL)
-        conf_keepalived_notes(note, arg);
-    for (size_t i = 0; file == NULL && i < ARRAY_SIZE(variables); i++) {
-        if (!is_unused(&variables[i]))
-            continue;
-        (void)snprintf(
-            ignored, sizeof(ignored),
-            "%s is ignored without " PREFIX
-            "VIRTUAL_IPS; each address of the pool follows the service that has its label",
-            variables[i].name);
-        note(arg, ignored);
-    }
+    if (file != NULL)
+        return;
+    conf_keepalived_notes(&notes);
+    for (size_t i = 0; i < ARRAY_SIZE(variables); i++)
+        if (is_unused(&variables[i]))
+            conf_note(&notes,
+                      "%s is ignored without " PREFIX "VIRTUAL_IPS; each address of the "
+                      "pool follows the service that has its label",
+                      variables[i].name);
 }
 
 bool conf_environment_dropped_script(struct conf_dropped_script *ret)

@@ -438,84 +438,72 @@ static const char *find_override(const struct image_variable *one)
 }
 
 static void note_variable(const struct image_variable *all, const struct image_variable *one,
-                          conf_noter *note, void *arg)
+                          const struct notes *notes)
 {
-    char text[256];
     if (one->row->name == NULL)
-        (void)snprintf(
-            text, sizeof(text),
-            "%s is ignored: vipgossip has no equivalent variable (see man vipgossip.conf)",
-            one->name);
+        conf_note(notes,
+                  "%s is ignored: vipgossip has no equivalent variable (see man vipgossip.conf)",
+                  one->name);
     else if (one->row->replacement != NULL)
-        (void)snprintf(text, sizeof(text), "%s is ignored: its equivalent is %s", one->name,
-                       one->row->replacement);
+        conf_note(notes, "%s is ignored: its equivalent is %s", one->name, one->row->replacement);
     else if (find_override(one) != NULL)
-        (void)snprintf(text, sizeof(text), "%s is ignored: %s takes precedence%s", one->name,
-                       find_override(one),
-                       conf_keepalived_is_set() && enables_the_others(one->row->role)
-                           ? ". Keep it anyway, because it enables keepalived's other "
-                             "variables and defaults"
-                           : "");
+        conf_note(notes, "%s is ignored: %s takes precedence%s", one->name, find_override(one),
+                  conf_keepalived_is_set() && enables_the_others(one->row->role)
+                      ? ". Keep it anyway, because it enables keepalived's other "
+                        "variables and defaults"
+                      : "");
     else if (!conf_keepalived_is_set())
-        (void)snprintf(
-            text, sizeof(text),
+        conf_note(
+            notes,
             "%s is ignored: keepalived's variables apply only if one of them, such as " IMAGE_PREFIX
             "VIRTUAL_IPS, lists the VIPs or the peers",
             one->name);
     else if (why_not_needed(all, one) != NULL)
-        (void)snprintf(text, sizeof(text), "%s is not needed: %s", one->name,
-                       why_not_needed(all, one));
-    else
-        return;
-    note(arg, text);
+        conf_note(notes, "%s is not needed: %s", one->name, why_not_needed(all, one));
 }
 
-static void note_router_id(const struct image_variable *all, conf_noter *note, void *arg)
+static void note_router_id(const struct image_variable *all, const struct notes *notes)
 {
-    char text[64];
-    if (lists_peers(all)) {
-        note(arg, "with a peer list, the router id does not select a port; give a second container "
+    if (lists_peers(all))
+        conf_note(notes,
+                  "with a peer list, the router id does not select a port; give a second container "
                   "on this host its own VIPGOSSIP_PORT, the same on all its nodes");
-    } else if (router_port(all) != 0) {
-        (void)snprintf(text, sizeof(text), "router id %u selects UDP port %u", image_router_id(all),
-                       router_port(all));
-        note(arg, text);
-    }
+    else if (router_port(all) != 0)
+        conf_note(notes, "router id %u selects UDP port %u", image_router_id(all),
+                  router_port(all));
 }
 
-static void note_file(conf_noter *note, void *arg)
+static void note_file(const struct notes *notes)
 {
-    char text[CONF_PATH_MAX * 2 + 160];
     const char *file = conf_keepalived_file();
-    if (file == NULL)
-        return;
-    (void)snprintf(text, sizeof(text),
-                   "%s is ignored because the variables take precedence; to convert it, run "
-                   "'vipgossip import %s'",
-                   file, file);
-    note(arg, text);
+    if (file != NULL)
+        conf_note(notes,
+                  "%s is ignored because the variables take precedence; to convert it, run "
+                  "'vipgossip import %s'",
+                  file, file);
 }
 
-static void note_effects(const struct image_variable *all, conf_noter *note, void *arg)
+static void note_effects(const struct image_variable *all, const struct notes *notes)
 {
-    keepalived_notify_notes(all, note, arg);
-    keepalived_check_notes(all, note, arg);
+    keepalived_notify_notes(all, notes);
+    keepalived_check_notes(all, notes);
     if (image_router_id(all) != 0 && getenv("VIPGOSSIP_PORT") == NULL)
-        note_router_id(all, note, arg);
+        note_router_id(all, notes);
     if (uses_password(all))
-        note(arg, "the key is derived from the keepalived password, which keepalived sent in clear "
+        conf_note(notes,
+                  "the key is derived from the keepalived password, which keepalived sent in clear "
                   "text; for a secret key, run 'vipgossip keygen' once and set VIPGOSSIP_KEY to "
                   "its output on every node");
-    note_file(note, arg);
+    note_file(notes);
 }
 
-void conf_keepalived_notes(conf_noter *note, void *arg)
+void conf_keepalived_notes(const struct notes *notes)
 {
     struct image_variable *all = read_variables();
 
     for (const struct image_variable *one = all; one != NULL; one = one->next)
-        note_variable(all, one, note, arg);
+        note_variable(all, one, notes);
     if (conf_keepalived_is_set())
-        note_effects(all, note, arg);
+        note_effects(all, notes);
     free_variables(all);
 }

@@ -22,6 +22,6 @@ void conf_keepalived_wipe_password(void);
 /* Returns the path of an existing keepalived.conf or its template, or NULL. */
 const char *conf_keepalived_file(void);
 /* Reports each variable that is not used, or not as its name suggests. */
-void conf_keepalived_notes(conf_noter *note, void *arg);
+void conf_keepalived_notes(const struct notes *notes);
 /* Finds the script that has no section because it cannot run. */
 bool conf_keepalived_dropped_script(struct conf_dropped_script *ret);

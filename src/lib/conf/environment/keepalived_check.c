@@ -236,7 +236,7 @@ static const char *find_fault(const struct image_variable *all, const struct ima
     return NULL;
 }
 
-void keepalived_check_notes(const struct image_variable *all, conf_noter *note, void *arg)
+void keepalived_check_notes(const struct image_variable *all, const struct notes *notes)
 {
     struct image_tracked tracked;
     struct image_port port;
@@ -245,17 +245,14 @@ void keepalived_check_notes(const struct image_variable *all, conf_noter *note, 
     if (image_port_find(all, true, &port) && port.kind != IMAGE_HOST_ANY &&
         port.kind != IMAGE_HOST_OWN) {
         describe_port(&port, text);
-        note(arg, text);
+        conf_note(notes, "%s", text);
     }
     EACH_VARIABLE (one, all, IMAGE_TRACK) {
         for (const char *rest = one->text; image_next_tracked(&rest, &tracked);) {
             const char *fault = find_fault(all, &tracked);
 
-            if (fault == NULL)
-                continue;
-            (void)snprintf(text, sizeof(text), "%s: \"%.64s\" %s", one->name, tracked.interface,
-                           fault);
-            note(arg, text);
+            if (fault != NULL)
+                conf_note(notes, "%s: \"%.64s\" %s", one->name, tracked.interface, fault);
         }
     }
 }

@@ -11,4 +11,4 @@ int keepalived_check_add(const struct image_variable *all, struct conf_target *t
 /* Chooses the address of the port's check again, from the addresses that this host has now. */
 void keepalived_check_adapt(const struct image_variable *all, struct conf *conf);
 /* Reports where the checks differ from what the variables seem to say. */
-void keepalived_check_notes(const struct image_variable *all, conf_noter *note, void *arg);
+void keepalived_check_notes(const struct image_variable *all, const struct notes *notes);

@@ -174,23 +174,19 @@ bool keepalived_notify_find_dropped(const struct image_variable *all,
     return is_dropped;
 }
 
-void keepalived_notify_notes(const struct image_variable *all, conf_noter *note, void *arg)
+void keepalived_notify_notes(const struct image_variable *all, const struct notes *notes)
 {
-    char text[WORD_BYTES + 256];
     struct call call;
 
     EACH_VARIABLE (one, all, IMAGE_NOTIFY) {
         read_call(one->text, &call);
         if (call.can_run)
-            (void)snprintf(text, sizeof(text), "%s: %s runs without privileges%s", one->name,
-                           call.script,
-                           call.notify.has_more ? "; the further notify lines are ignored" : "");
+            conf_note(notes, "%s: %s runs without privileges%s", one->name, call.script,
+                      call.notify.has_more ? "; the further notify lines are ignored" : "");
         else if (call.script[0] == '\0')
-            (void)snprintf(text, sizeof(text), "%s is ignored: give the full path of its script",
-                           one->name);
+            conf_note(notes, "%s is ignored: give the full path of its script", one->name);
         else
-            (void)snprintf(text, sizeof(text), "%s is ignored: %s is missing or not executable",
-                           one->name, call.script);
-        note(arg, text);
+            conf_note(notes, "%s is ignored: %s is missing or not executable", one->name,
+                      call.script);
     }
 }

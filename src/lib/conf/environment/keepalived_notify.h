@@ -14,4 +14,4 @@ int keepalived_notify_add(const struct image_variable *all, struct conf_target *
 bool keepalived_notify_find_dropped(const struct image_variable *all,
                                     struct conf_dropped_script *ret);
 /* Reports for each such variable whether its script will run. */
-void keepalived_notify_notes(const struct image_variable *all, conf_noter *note, void *arg);
+void keepalived_notify_notes(const struct image_variable *all, const struct notes *notes);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* Builds error messages, and finds suggestions for misspelt words. */
+/* Builds error messages and warnings, and finds suggestions for misspelt words. */
 #include "model/fail.h"
 
 #include "conf/character.h"
@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #define LENGTH_MAX 31 /* every key and variable is shorter */
+#define NOTE_BYTES 1280
 
 /* Reduces the text to one line of UTF-8 without control characters. An invisible character is often
  * what is wrong with a value, so it is spelt out as <U+XXXX>. */
@@ -151,6 +152,18 @@ int conf_error_set(struct conf_error *error, const char *format, ...)
     va_end(arguments);
     error->advice_at = 0;
     return -1;
+}
+
+void conf_note(const struct notes *notes, const char *format, ...)
+{
+    char text[NOTE_BYTES];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    utf8_clean(text);
+    notes->note(notes->arg, text);
 }
 
 int conf_fail_node(const struct conf_place *place, const struct conf *conf, const char *name)

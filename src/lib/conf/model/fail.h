@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
 /*
- * Error messages. Unless noted otherwise, a function of this library that returns int returns 0,
- * or -1 after conf_fail() has written the message.
+ * Error messages and warnings. Unless noted otherwise, a function of this library that returns int
+ * returns 0, or -1 after conf_fail() has written the message.
  */
 #pragma once
 
 #include "conf/conf.h"
+#include "conf/notes.h"
 
 #define CONF_UTF16_TEXT "encoded in UTF-16" CONF_ADVICE "save it as UTF-8"
 
@@ -27,6 +28,15 @@ void conf_fail_hide(struct conf_error *error, const char *source);
 int conf_fail_open(const struct conf_place *place, int reason);
 /* Reports an unknown node name, and lists the valid ones. Returns -1. */
 int conf_fail_node(const struct conf_place *place, const struct conf *conf, const char *name);
+
+/* Where the warnings go. */
+struct notes {
+    conf_noter *note;
+    void *arg;
+};
+
+void conf_note(const struct notes *notes, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 /* The best suggestion so far for a misspelt word. Starts zeroed. */
 struct conf_nearest {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The warnings that `vipgossipd -t` prints for settings that are valid but rarely intended. */
+#include "model/fail.h"
 #include "model/typo.h"
 
 #include "common/bits.h"
@@ -10,11 +11,9 @@
 #include "conf/pause.h"
 #include "conf/routed.h"
 #include "conf/url.h"
-#include "text/utf8.h"
 
 #include <ctype.h>
 #include <inttypes.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -22,24 +21,7 @@
 #define LEASE_SHORT_MS 160
 #define LEASE_MAX_S    10
 #define REMEDY_SIZE    96
-
-struct notes {
-    void (*note)(void *arg, const char *text);
-    void *arg;
-    char section[CONF_NAME_MAX + 8]; /* such as: vip "web" */
-};
-
-__attribute__((format(printf, 2, 3))) static void add_note(const struct notes *notes,
-                                                           const char *format, ...)
-{
-    char text[512];
-    va_list arguments;
-    va_start(arguments, format);
-    (void)vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
-    utf8_clean(text);
-    notes->note(notes->arg, text);
-}
+#define SECTION_SIZE   (CONF_NAME_MAX + 8) /* such as: vip "web" */
 
 static void note_keys(const struct conf *conf, const struct notes *notes)
 {
@@ -47,13 +29,13 @@ static void note_keys(const struct conf *conf, const struct notes *notes)
     for (int i = 0; i < conf->node_count; i++)
         with_key += conf->nodes[i].has_public_key ? 1 : 0;
     if (with_key > 0 && with_key < conf->node_count)
-        add_note(
+        conf_note(
             notes,
             "only %d of %d nodes have a public_key; anyone with the cluster key can impersonate "
             "the others",
             with_key, conf->node_count);
     if (with_key == 0 && conf->node_key_file[0] != '\0')
-        add_note(
+        conf_note(
             notes,
             "node_key_file is set, but no node has a public_key; the daemon will refuse to start");
 }
@@ -61,21 +43,21 @@ static void note_keys(const struct conf *conf, const struct notes *notes)
 static void note_join(const struct conf *conf, const struct notes *notes)
 {
     if (conf->has_join_off)
-        add_note(notes,
-                 "join: a word such as \"no\" is ignored; the cluster is open to any host with "
-                 "the key");
+        conf_note(notes,
+                  "join: a word such as \"no\" is ignored; the cluster is open to any host with "
+                  "the key");
     for (unsigned i = 0; i < conf->join.count; i++) {
         const char *name = conf_word(conf, &conf->join, i);
         if (conf->node_count > 0 && strpbrk(name, ".:") == NULL &&
             conf_settings_index(conf, name) < 0)
-            add_note(
+            conf_note(
                 notes,
                 "join: \"%s\" is looked up as a host name, and opens the cluster to any host with "
                 "the key; for a closed cluster, remove join",
                 name);
         else if (conf_typo_is_on(name))
-            add_note(notes, "join: \"%s\" is looked up as a host name; give the address of a node",
-                     name);
+            conf_note(notes, "join: \"%s\" is looked up as a host name; give the address of a node",
+                      name);
     }
 }
 
@@ -85,10 +67,10 @@ static void note_shell_operator(const struct conf *conf, const struct conf_words
     for (unsigned i = 1; i < command->count; i++) {
         const char *word = conf_word(conf, command, i);
         if (strcmp(word, "|") == 0 || strcmp(word, "||") == 0 || strcmp(word, "&&") == 0) {
-            add_note(notes,
-                     "%s gets %s as an argument, because no shell runs it; for a shell, write "
-                     "{\"/bin/sh\", \"-c\", \"COMMAND\"}",
-                     conf_word(conf, command, 0), word);
+            conf_note(notes,
+                      "%s gets %s as an argument, because no shell runs it; for a shell, write "
+                      "{\"/bin/sh\", \"-c\", \"COMMAND\"}",
+                      conf_word(conf, command, 0), word);
             return;
         }
     }
@@ -98,11 +80,11 @@ static void note_shell_operator(const struct conf *conf, const struct conf_words
 static void note_likely_typos(const struct conf *conf, const struct notes *notes)
 {
     if (conf->attached_comment_line != 0)
-        add_note(notes,
-                 "line %" PRIu32
-                 ": the # directly after the value starts a comment; put a space before "
-                 "it, or quote the value with it",
-                 conf->attached_comment_line);
+        conf_note(notes,
+                  "line %" PRIu32
+                  ": the # directly after the value starts a comment; put a space before "
+                  "it, or quote the value with it",
+                  conf->attached_comment_line);
     note_join(conf, notes);
     for (int i = 0; i < conf->check_count; i++)
         note_shell_operator(conf, &conf->checks[i].target, notes);
@@ -142,7 +124,7 @@ static void note_tested_unit(const struct conf_check *check, const char *vip, co
     if (!check->role && check->weight <= 0)
         (void)snprintf(remedy, sizeof(remedy), "add holder_only = yes  vip = \"%s\" to the check",
                        vip);
-    add_note(
+    conf_note(
         notes,
         "check \"%s\" appears to test %s, which the service key stops on every standby, so the "
         "check fails there too and the VIP cannot move; %s",
@@ -192,11 +174,11 @@ static void note_holder_only(const struct conf *conf, const struct conf_check *c
         EACH_BIT (other, conf_check_vips(conf, check)) {
             if (!has_unit_of_its_own(conf, vip, other))
                 continue;
-            add_note(notes,
-                     "check \"%s\" runs on the holders of both %s and %s, which have different "
-                     "services; name the VIP that it is for, such as vip = \"%s\"",
-                     check->name, conf->vips[vip].name, conf->vips[other].name,
-                     conf->vips[vip].name);
+            conf_note(notes,
+                      "check \"%s\" runs on the holders of both %s and %s, which have different "
+                      "services; name the VIP that it is for, such as vip = \"%s\"",
+                      check->name, conf->vips[vip].name, conf->vips[other].name,
+                      conf->vips[vip].name);
             return;
         }
     }
@@ -216,19 +198,19 @@ static void note_checks(const struct conf *conf, const struct notes *notes)
         const struct conf_check *check = &conf->checks[i];
         struct conf_circular circular;
         if (conf_circular_find(conf, check, &circular))
-            add_note(notes, "%s; %s", circular.problem, circular.remedy);
+            conf_note(notes, "%s; %s", circular.problem, circular.remedy);
         if (check->holder_only)
             note_holder_only(conf, check, notes);
         else
             note_services(conf, check, notes);
         if (check->kind == CONF_CHECK_DOCKER && has_witness(conf))
-            add_note(
+            conf_note(
                 notes,
                 "check \"%s\": the swarm report of a witness does not count; a drain or pause in "
                 "Docker moves VIPs only if another node is a manager",
                 check->name);
         if (check->weight > 0)
-            add_note(
+            conf_note(
                 notes,
                 "check \"%s\": the positive weight %d raises the node's priority while the check "
                 "fails",
@@ -236,27 +218,28 @@ static void note_checks(const struct conf *conf, const struct notes *notes)
     }
 }
 
-static void note_vip(const struct conf *conf, const struct conf_vip *vip, const struct notes *notes)
+static void note_vip(const struct conf *conf, const struct conf_vip *vip, const char *section,
+                     const struct notes *notes)
 {
     const uint64_t candidates = conf->is_open ? vip->named_candidates : vip->candidates;
     if ((candidates & (candidates - 1)) == 0 && (!conf->is_open || vip->is_restricted))
-        add_note(notes, "%s has only one candidate, so it cannot fail over", notes->section);
+        conf_note(notes, "%s has only one candidate, so it cannot fail over", section);
     if (conf_needs_join(conf, vip))
-        add_note(
+        conf_note(
             notes,
             "%s is routed, but the nodes can find each other only by broadcast, which "
             "clouds and routers drop; each node would then hold the VIP; set join to the nodes' "
             "addresses, or list the nodes",
-            notes->section);
+            section);
     if (!vip->preempt && vip->preempt_delay_ns != 0)
-        add_note(notes, "%s: preempt_delay has no effect with preempt = false", notes->section);
+        conf_note(notes, "%s: preempt_delay has no effect with preempt = false", section);
     if (vip->allow_two_servers && vip->mode != CONF_QUORUM)
-        add_note(notes, "%s: allow_two_servers has no effect in mode available", notes->section);
+        conf_note(notes, "%s: allow_two_servers has no effect in mode available", section);
     if (vip->kernel_lease_s == 0)
-        add_note(notes,
-                 "%s: with kernel_lease = \"off\", its addresses stay on the interface if all "
-                 "processes of the daemon are killed",
-                 notes->section);
+        conf_note(notes,
+                  "%s: with kernel_lease = \"off\", its addresses stay on the interface if all "
+                  "processes of the daemon are killed",
+                  section);
 }
 
 /* Returns the setting that prevents two holders when the daemon is frozen. */
@@ -272,64 +255,65 @@ static const char *remedy_for_freeze(const struct conf_vip *vip, char remedy[sta
     return remedy;
 }
 
-static void note_service_overlap(const struct conf_vip *vip, const struct notes *notes)
+static void note_service_overlap(const struct conf_vip *vip, const char *section,
+                                 const struct notes *notes)
 {
     if (vip->services.count == 0)
         return;
     if (vip->service_stop_timeout_ns == 0)
-        add_note(notes,
-                 "%s: with service_stop_timeout = \"0s\", mode quorum does not keep its service "
-                 "from running on two nodes, even in a planned move",
-                 notes->section);
+        conf_note(notes,
+                  "%s: with service_stop_timeout = \"0s\", mode quorum does not keep its service "
+                  "from running on two nodes, even in a planned move",
+                  section);
     else
-        add_note(
+        conf_note(
             notes,
             "%s: mode quorum waits up to %" PRIu64 "ms (service_stop_timeout) for its service "
             "to stop in a planned move; the service may still run on two nodes if the holder's "
             "daemon is killed or frozen, or the holder is cut off",
-            notes->section, vip->service_stop_timeout_ns / NS_PER_MS);
+            section, vip->service_stop_timeout_ns / NS_PER_MS);
 }
 
 /* Warns of settings that weaken the guarantee of mode quorum. */
-static void note_quorum(const struct conf *conf, const struct conf_vip *vip,
+static void note_quorum(const struct conf *conf, const struct conf_vip *vip, const char *section,
                         const struct notes *notes)
 {
     uint64_t lease_ms = vip->lease_ns / NS_PER_MS;
     char remedy[REMEDY_SIZE];
     if (conf->node_count == 2)
-        add_note(notes,
-                 "%s: in mode quorum with two voters, the VIP is down if either node fails; add "
-                 "a third node with witness = true",
-                 notes->section);
+        conf_note(notes,
+                  "%s: in mode quorum with two voters, the VIP is down if either node fails; add "
+                  "a third node with witness = true",
+                  section);
     else if (conf->node_count % 2 == 0)
-        add_note(notes, "%s: in mode quorum, %d voters tolerate no more failures than %d",
-                 notes->section, conf->node_count, conf->node_count - 1);
+        conf_note(notes, "%s: in mode quorum, %d voters tolerate no more failures than %d", section,
+                  conf->node_count, conf->node_count - 1);
     if (vip->kernel_lease_s == 0)
-        add_note(notes,
-                 "%s: with kernel_lease = \"off\", two nodes may hold the VIP if the holder's "
-                 "keeper and engine are both killed or frozen",
-                 notes->section);
+        conf_note(notes,
+                  "%s: with kernel_lease = \"off\", two nodes may hold the VIP if the holder's "
+                  "keeper and engine are both killed or frozen",
+                  section);
     else if (conf_vip_lateness_ns(vip) == 0)
-        add_note(notes,
-                 "%s: two nodes may hold the VIP for up to %" PRIu32
-                 "s if the holder's keeper and engine are both killed or frozen, and its link "
-                 "cannot be probed; to prevent this, set %s",
-                 notes->section, vip->kernel_lease_s + 1, remedy_for_freeze(vip, remedy));
+        conf_note(notes,
+                  "%s: two nodes may hold the VIP for up to %" PRIu32
+                  "s if the holder's keeper and engine are both killed or frozen, and its link "
+                  "cannot be probed; to prevent this, set %s",
+                  section, vip->kernel_lease_s + 1, remedy_for_freeze(vip, remedy));
     else if (vip->lease_ns < CONF_LEASE_SAFE_NS)
-        add_note(
+        conf_note(
             notes,
             "%s: a lease of %" PRIu64
             "ms gives the kernel a margin of 250ms to expire the addresses if keeper and engine "
             "are both frozen; 2500ms or more gives it 1s, which it may need if another program "
             "changes an address on the host in the same second",
-            notes->section, lease_ms);
-    note_service_overlap(vip, notes);
+            section, lease_ms);
+    note_service_overlap(vip, section, notes);
     if (lease_ms < LEASE_SHORT_MS)
-        add_note(
+        conf_note(
             notes,
             "%s: a lease of %" PRIu64 "ms gives the keeper only %" PRIu64
             "ms to remove the addresses; %dms or more gives it 20ms, which a busy host may need",
-            notes->section, lease_ms, lease_ms / 8, LEASE_SHORT_MS);
+            section, lease_ms, lease_ms / 8, LEASE_SHORT_MS);
 }
 
 static void note_unit(const struct conf *conf, const struct notes *notes)
@@ -339,7 +323,7 @@ static void note_unit(const struct conf *conf, const struct notes *notes)
         if (conf->vips[i].kernel_lease_s > lease_s)
             lease_s = conf->vips[i].kernel_lease_s;
     if (lease_s > CONF_KERNEL_LEASE_UNIT_MAX_S)
-        add_note(
+        conf_note(
             notes,
             "kernel_lease = \"%" PRIu32
             "s\" exceeds the timeouts of vipgossipd.service: if the keeper is killed or hangs, "
@@ -348,12 +332,12 @@ static void note_unit(const struct conf *conf, const struct notes *notes)
             lease_s, lease_s + 1, 2 * (lease_s + 1));
 }
 
-/* Names the section of a VIP for the next notes. Returns false if its pool has had its notes. */
-static bool enter_section(const struct conf *conf, int index, struct notes *notes)
+/* Names the section of a VIP. Returns false if its pool has had its notes. */
+static bool name_section(const struct conf *conf, int index, char section[static SECTION_SIZE])
 {
     const struct conf_vip *vip = &conf->vips[index];
-    (void)snprintf(notes->section, sizeof(notes->section), "%s \"%s\"",
-                   vip->pool != 0 ? "pool" : "vip", conf_vip_section_name(conf, vip));
+    (void)snprintf(section, SECTION_SIZE, "%s \"%s\"", vip->pool != 0 ? "pool" : "vip",
+                   conf_vip_section_name(conf, vip));
     return !conf_vip_repeats_pool(conf, index);
 }
 
@@ -361,32 +345,30 @@ static void note_url(const struct notes *notes, const char *owner, const char *u
 {
     const char *warning = conf_url_warning(url);
     if (warning != NULL)
-        add_note(notes, "%s: the URL %s", owner, warning);
+        conf_note(notes, "%s: the URL %s", owner, warning);
 }
 
-void conf_notes_no_retry(const struct conf *conf, void (*note)(void *arg, const char *text),
-                         void *arg)
+void conf_notes_no_retry(const struct conf *conf, conf_noter *note, void *arg)
 {
     const struct notes notes = {.note = note, .arg = arg};
     for (int i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
         const struct conf_vip *vip = conf_find_vip_without_fail_open(conf, check);
         if (check->holder_only && check->weight == 0 && vip != NULL)
-            add_note(&notes,
-                     "check \"%s\" has holder_only, but fail_open is off: once it has failed on "
-                     "every node, VIP %s has no holder until 'vipgossip undrain', even if the "
-                     "service recovers",
-                     check->name, vip->name);
+            conf_note(&notes,
+                      "check \"%s\" has holder_only, but fail_open is off: once it has failed on "
+                      "every node, VIP %s has no holder until 'vipgossip undrain', even if the "
+                      "service recovers",
+                      check->name, vip->name);
     }
 }
 
 static void add_no_retry_remedy(void *notes, const char *problem)
 {
-    add_note(notes, "%s; " CONF_NO_RETRY_REMEDY, problem);
+    conf_note(notes, "%s; " CONF_NO_RETRY_REMEDY, problem);
 }
 
-void conf_notes_logged(const struct conf *conf, void (*note)(void *arg, const char *text),
-                       void *arg)
+void conf_notes_logged(const struct conf *conf, conf_noter *note, void *arg)
 {
     struct notes notes = {.note = note, .arg = arg};
     conf_notes_no_retry(conf, add_no_retry_remedy, &notes);
@@ -402,31 +384,33 @@ void conf_notes_logged(const struct conf *conf, void (*note)(void *arg, const ch
     }
 }
 
-void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg)
+void conf_notes(const struct conf *conf, conf_noter *note, void *arg)
 {
-    struct notes notes = {.note = note, .arg = arg};
+    const struct notes notes = {.note = note, .arg = arg};
+    char section[SECTION_SIZE];
+
     /* A single note, because one per item would read like a list of faults. */
-    add_note(&notes, "this host's key, addresses, interfaces and checks were not verified; run "
-                     "'vipgossip doctor' to verify them");
+    conf_note(&notes, "this host's key, addresses, interfaces and checks were not verified; run "
+                      "'vipgossip doctor' to verify them");
     note_keys(conf, &notes);
     if (conf->webhook_file_errno != 0)
-        add_note(&notes, "webhook_file %s cannot be read: %s; the daemon needs it to start",
-                 conf->webhook_file, strerror(conf->webhook_file_errno));
+        conf_note(&notes, "webhook_file %s cannot be read: %s; the daemon needs it to start",
+                  conf->webhook_file, strerror(conf->webhook_file_errno));
     else if (conf->webhook_proxy.count > 0 && conf->webhook.count == 0)
-        add_note(&notes, "webhook_proxy has no effect without webhook or webhook_file");
+        conf_note(&notes, "webhook_proxy has no effect without webhook or webhook_file");
     note_likely_typos(conf, &notes);
     conf_notes_logged(conf, note, arg);
     note_checks(conf, &notes);
     for (int i = 0; i < conf->vip_count; i++) {
-        if (enter_section(conf, i, &notes))
-            note_vip(conf, &conf->vips[i], &notes);
+        if (name_section(conf, i, section))
+            note_vip(conf, &conf->vips[i], section, &notes);
         if (conf_pool_is_lone_prefix(conf, (unsigned)i))
-            add_note(&notes, CONF_LONE_PREFIX_TEXT, conf_vip_section_name(conf, &conf->vips[i]),
-                     conf->vips[i].name);
+            conf_note(&notes, CONF_LONE_PREFIX_TEXT, conf_vip_section_name(conf, &conf->vips[i]),
+                      conf->vips[i].name);
     }
     for (int i = 0; i < conf->vip_count; i++)
-        if (conf->vips[i].mode == CONF_QUORUM && enter_section(conf, i, &notes))
-            note_quorum(conf, &conf->vips[i], &notes);
+        if (conf->vips[i].mode == CONF_QUORUM && name_section(conf, i, section))
+            note_quorum(conf, &conf->vips[i], section, &notes);
     note_unit(conf, &notes);
     conf_pause_notes(conf, note, arg);
 }

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: MIT
 #include "conf/pause.h"
 
+#include "model/fail.h"
+
 #include "common/span.h"
 #include "conf/members.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #define RENEW_EVERY_NS NS_PER_S
-#define NOTE_BYTES     320
 
 static uint32_t seconds_up(uint64_t span_ns)
 {
@@ -96,45 +96,39 @@ static bool expires_in_pause(const struct conf *conf, const struct conf_vip *vip
            lease_ns - span_min(lease_ns / 2, RENEW_EVERY_NS) < conf->pause_tolerance_ns;
 }
 
-static void note_short_leases(const struct conf *conf, void (*note)(void *arg, const char *text),
-                              void *arg)
+static void note_short_leases(const struct conf *conf, const struct notes *notes)
 {
-    char text[NOTE_BYTES];
-
     for (int i = 0; i < conf->vip_count; i++) {
         const struct conf_vip *vip = &conf->vips[i];
 
         if (!expires_in_pause(conf, vip) || conf_vip_repeats_pool(conf, i))
             continue;
-        (void)snprintf(text, sizeof(text),
-                       "%s \"%s\": kernel_lease is too short for pause_tolerance, so the addresses "
-                       "expire while the standbys still wait; remove it, or set kernel_lease = "
-                       "\"%" PRIu32 "s\"",
-                       vip->pool != 0 ? "pool" : "vip", conf_vip_section_name(conf, vip),
-                       conf_pause_lifetime_s(conf, vip));
-        note(arg, text);
+        conf_note(notes,
+                  "%s \"%s\": kernel_lease is too short for pause_tolerance, so the addresses "
+                  "expire while the standbys still wait; remove it, or set kernel_lease = "
+                  "\"%" PRIu32 "s\"",
+                  vip->pool != 0 ? "pool" : "vip", conf_vip_section_name(conf, vip),
+                  conf_pause_lifetime_s(conf, vip));
     }
 }
 
-void conf_pause_notes(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg)
+void conf_pause_notes(const struct conf *conf, conf_noter *note, void *arg)
 {
     const struct conf_vip *quorum = find_quorum(conf);
-    char text[NOTE_BYTES];
+    const struct notes notes = {note, arg};
 
     if (conf->pause_tolerance_ns == 0)
         return;
-    if (quorum != NULL) {
-        (void)snprintf(
-            text, sizeof(text),
-            "pause_tolerance has no effect on any VIP, because \"%s\" is in mode quorum; "
-            "set its lease and kernel_lease instead (\"3500ms\" and \"6s\" tolerate "
-            "2.5 s at the default interval), with all daemons stopped at once",
-            conf_vip_section_name(conf, quorum));
-        note(arg, text);
-    } else if (is_witness(conf)) {
-        note(arg, "pause_tolerance has no effect on a witness, which holds no VIP; set it on the "
+    if (quorum != NULL)
+        conf_note(&notes,
+                  "pause_tolerance has no effect on any VIP, because \"%s\" is in mode quorum; "
+                  "set its lease and kernel_lease instead (\"3500ms\" and \"6s\" tolerate "
+                  "2.5 s at the default interval), with all daemons stopped at once",
+                  conf_vip_section_name(conf, quorum));
+    else if (is_witness(conf))
+        conf_note(&notes,
+                  "pause_tolerance has no effect on a witness, which holds no VIP; set it on the "
                   "other nodes");
-    } else {
-        note_short_leases(conf, note, arg);
-    }
+    else
+        note_short_leases(conf, &notes);
 }

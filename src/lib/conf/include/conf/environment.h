@@ -6,6 +6,7 @@
 #pragma once
 
 #include "conf/model.h"
+#include "conf/notes.h"
 
 /* Returns true if VIPGOSSIP_PEERS or VIPGOSSIP_CONFIG is set, which rules out a file. */
 bool conf_environment_is_used(void);
@@ -33,9 +34,6 @@ bool conf_environment_guesses_interface(void);
 /* Updates the check of KEEPALIVED_CHECK_IP, which depends on this host's addresses, and logs a
  * change. Call it while the daemon waits for the network. */
 void conf_environment_adapt(struct conf *conf);
-
-/* Receives a message without a trailing newline. */
-typedef void conf_noter(void *arg, const char *text);
 
 /* Reports the variables that are ignored or not needed, and why. `file` is the configuration file,
  * or NULL if the environment is the configuration. */

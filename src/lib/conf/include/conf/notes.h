@@ -4,9 +4,11 @@
 
 #include "conf/model.h"
 
-/* Reports what `-t` could not verify, and settings that are valid but unwise. Calls `note` once per
- * message, without a trailing newline. */
-void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *text), void *arg);
+/* Receives one message, without a trailing newline. */
+typedef void conf_noter(void *arg, const char *text);
+
+/* Reports what `-t` could not verify, and settings that are valid but unwise. */
+void conf_notes(const struct conf *conf, conf_noter *note, void *arg);
 
 #define CONF_NO_RETRY_REMEDY                                                                    \
     "remove 'fail_open = false' from the configuration of every node, which lets an unhealthy " \
@@ -14,9 +16,7 @@ void conf_notes(const struct conf *conf, void (*note)(void *arg, const char *tex
 
 /* Calls `note` for each holder_only check whose failure only an operator can end, because fail_open
  * is off. The text does not include CONF_NO_RETRY_REMEDY. */
-void conf_notes_no_retry(const struct conf *conf, void (*note)(void *arg, const char *text),
-                         void *arg);
+void conf_notes_no_retry(const struct conf *conf, conf_noter *note, void *arg);
 
 /* Calls `note` with the warnings about URLs and fail_open, which the daemon also logs. */
-void conf_notes_logged(const struct conf *conf, void (*note)(void *arg, const char *text),
-                       void *arg);
+void conf_notes_logged(const struct conf *conf, conf_noter *note, void *arg);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "conf/conf.h"
+#include "conf/notes.h"
 
 /* The default kernel_lease at a short interval, without pause_tolerance. */
 #define CONF_KERNEL_LEASE_USUAL_S 2U
@@ -28,5 +29,4 @@ uint32_t conf_pause_lifetime_s(const struct conf *conf, const struct conf_vip *v
 void conf_pause_set_lifetimes(struct conf *conf);
 
 /* Calls `note` for each reason why pause_tolerance does not have its full effect. */
-void conf_pause_notes(const struct conf *conf, void (*note)(void *arg, const char *text),
-                      void *arg);
+void conf_pause_notes(const struct conf *conf, conf_noter *note, void *arg);

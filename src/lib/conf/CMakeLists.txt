@@ -3,7 +3,7 @@ vg_library(conf
   SOURCES conf.c
           environment/environment.c environment/keepalived.c environment/keepalived_check.c
           environment/keepalived_notify.c environment/variable.c environment/virtual.c
-          image/image.c image/image_port.c image/list.c
+          image/image.c image/image_port.c
           parse/check.c parse/file.c parse/pool.c parse/route.c parse/scan.c parse/section.c
           parse/setting.c parse/validate.c parse/value.c parse/webhook.c
           model/address.c model/change.c model/circular.c model/endpoint.c model/fail.c model/hash.c

@@ -16,7 +16,6 @@
  * image/: what the variables of keepalived's images mean, for the daemon and for import
  *   image_port        the address that KEEPALIVED_CHECK_IP selects
  *   image             the table of variables, and their defaults
- *   list              lists in a variable
  *
  * parse/: turns text into settings, and validates them
  *   webhook           the URL in webhook_file, or in a hook that is the shipped script

@@ -8,7 +8,6 @@
 
 #include "environment/keepalived.h"
 #include "environment/variable.h"
-#include "image/list.h"
 #include "model/fail.h"
 #include "model/key.h"
 #include "parse/file.h"
@@ -40,7 +39,7 @@
 
 static int set_peer(struct conf_target *target, const struct conf_place *place, const char *text)
 {
-    char host[CONF_ITEM_MAX + 1];
+    char host[IMAGE_ITEM_MAX + 1];
     struct conf_address address;
     const size_t length = strcspn(text, "="); /* ADDRESS, ADDRESS=PRIORITY or ADDRESS=witness */
     (void)snprintf(host, sizeof(host), "%.*s", (int)length, text);
@@ -67,7 +66,7 @@ static int set_peer(struct conf_target *target, const struct conf_place *place, 
 static int set_named_priority(struct conf_target *target, const struct conf_place *place,
                               const char *text)
 {
-    char name[CONF_ITEM_MAX + 1];
+    char name[IMAGE_ITEM_MAX + 1];
     const size_t length = strcspn(text, "=");
     if (text[length] == '\0')
         return conf_fail(place, "\"%.64s\" is not NAME=PRIORITY, such as swarm-1=200", text);
@@ -158,10 +157,10 @@ static int set_port(struct conf_target *target, const struct conf_place *place, 
 static int list_each(conf_setter *set, struct conf_target *target, const struct conf_place *place,
                      const char *text)
 {
-    char item[CONF_ITEM_MAX + 1];
+    char item[IMAGE_ITEM_MAX + 1];
     size_t count = 0;
-    for (size_t length; (length = conf_list_next(&text, item)) > 0; count++) {
-        if (length > CONF_ITEM_MAX)
+    for (size_t length; (length = image_next_word(&text, item)) > 0; count++) {
+        if (length > IMAGE_ITEM_MAX)
             return conf_fail(place, "\"%.64s\" is too long for an address", item);
         if (set(target, place, item) < 0)
             return -1;

@@ -5,7 +5,6 @@
 #include "environment/keepalived_notify.h"
 #include "environment/variable.h"
 #include "environment/virtual.h"
-#include "image/list.h"
 #include "model/fail.h"
 #include "parse/value.h"
 
@@ -139,7 +138,7 @@ static int apply(const struct image_variable *one, conf_setter *set, struct conf
 static int set_peers(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     struct conf_address address;
-    char item[CONF_ITEM_MAX + 1];
+    char item[IMAGE_ITEM_MAX + 1];
     while (image_next_item(&text, item)) {
         if (conf_value_node_address(place, item, &address) < 0)
             return -1;

@@ -7,7 +7,6 @@
 #include "environment/virtual.h"
 
 #include "environment/variable.h"
-#include "image/list.h"
 #include "model/fail.h"
 #include "parse/section.h"
 #include "parse/setting.h"
@@ -29,7 +28,7 @@ static bool is_common_device(const struct conf_virtuals *list, const char *devic
 static int read_device(struct conf_virtuals *list, const struct conf_place *place,
                        const char **text)
 {
-    char device[CONF_ITEM_MAX + 1];
+    char device[IMAGE_ITEM_MAX + 1];
     if (list->count == 0 || !image_next_item(text, device))
         return conf_fail(
             place,
@@ -63,7 +62,7 @@ int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place
     /* Options of ip-address(8) that may follow an address, and are skipped. */
     static const char *const with_value[] = {"label", "brd", "broadcast", "scope", "peer", NULL};
     static const char *const flags[] = {"home", "nodad", "noprefixroute", "no_track", NULL};
-    char item[CONF_ITEM_MAX + 1];
+    char item[IMAGE_ITEM_MAX + 1];
     int result = 0;
     while (result == 0 && image_next_item(&text, item))
         if (strcmp(item, "dev") == 0)

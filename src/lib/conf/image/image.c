@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "conf/image.h"
 
-#include "image/list.h"
 #include "parse/value.h"
 
 #include "conf/keywords.h"
@@ -9,7 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define BLANKS " \t\r\n"
+#define BLANKS     " \t\r\n"
+#define SEPARATORS BLANKS ",\"'[]" /* also quotes (docker --env-file) and JSON brackets */
 
 /*
  * The images' default priorities. Only arcts derives them from the state. Elsewhere a MASTER keeps
@@ -236,6 +236,16 @@ const struct image_variable *image_interface(const struct image_variable *all)
     return found != NULL && strcmp(found->text, "auto") != 0 ? found : NULL;
 }
 
+size_t image_next_word(const char **text, char ret[static IMAGE_ITEM_MAX + 1])
+{
+    const char *begin = *text + strspn(*text, SEPARATORS);
+    const size_t length = strcspn(begin, SEPARATORS);
+
+    (void)snprintf(ret, IMAGE_ITEM_MAX + 1, "%.*s", (int)length, begin);
+    *text = begin + length;
+    return length;
+}
+
 /* Several images take lists in Python or JSON syntax, after "#PYTHON2BASH:" or "#JSON2BASH:". The u
  * of a Python 2 string and the dashes of YAML are skipped. */
 bool image_next_item(const char **text, char ret[static IMAGE_ITEM_MAX + 1])
@@ -244,7 +254,7 @@ bool image_next_item(const char **text, char ret[static IMAGE_ITEM_MAX + 1])
     const char *marked = **text == '#' ? strstr(*text, mark) : NULL;
 
     *text = marked != NULL ? marked + strlen(mark) : *text;
-    while (conf_list_next(text, ret) > 0)
+    while (image_next_word(text, ret) > 0)
         if (strcmp(ret, "u") != 0 && strcmp(ret, "-") != 0)
             return true;
     return false;

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MIT
-#include "model/url.h"
+#include "conf/url.h"
 
 #include "model/typo.h"
 
 #include "common/number.h"
 #include "conf/character.h"
-#include "conf/url.h"
 #include "text/utf8.h"
 
 #include <stdio.h>

@@ -7,7 +7,6 @@
 
 #include "model/fail.h"
 #include "model/typo.h"
-#include "model/url.h"
 #include "parse/check.h"
 #include "parse/pool.h"
 #include "parse/route.h"

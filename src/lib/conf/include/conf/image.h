@@ -124,6 +124,9 @@ extern const struct image_check image_script_check, image_command_check, image_p
 
 #define IMAGE_ITEM_MAX 127 /* bytes in one item of a list */
 
+/* Copies the next item of a list separated by commas or spaces, truncated to IMAGE_ITEM_MAX, and
+ * advances `*text`. Returns the item's full length, or 0 at the end. */
+size_t image_next_word(const char **text, char ret[static IMAGE_ITEM_MAX + 1]);
 /* Copies the next item of a list in any of the images' notations, and advances `*text`. Returns
  * false at the end. */
 bool image_next_item(const char **text, char ret[static IMAGE_ITEM_MAX + 1]);

@@ -5,7 +5,8 @@
 
 #include <stddef.h>
 
-#define CONF_URL_MAX 2047 /* bytes, without the NUL */
+#define CONF_URL_MAX       2047 /* bytes, without the NUL */
+#define CONF_PASSWORD_HINT "(in a password, write # as %23, / as %2F and ? as %3F)"
 
 /* The parts point into the URL. */
 struct conf_url {

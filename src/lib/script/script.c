@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: MIT
 #include "script/script.h"
 
+#include "common/name.h"
+#include "common/number.h"
+
 #include "common/array.h"
 
 #include <string.h>
-
-#define DIGITS     "0123456789"
-#define NAME_BYTES "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz._:-" DIGITS
 
 static bool append(char *bytes, size_t *length, const char *text)
 {
@@ -29,13 +29,6 @@ size_t script_encode(const struct script_request *request, char ret[static SCRIP
     return fits ? length : 0;
 }
 
-static bool consists_of(const char *text, const char *allowed, size_t length_max)
-{
-    const size_t length = strlen(text);
-
-    return length > 0 && length <= length_max && strspn(text, allowed) == length;
-}
-
 bool script_decode(const char *bytes, size_t length, struct script_request *ret)
 {
     unsigned count = 0;
@@ -52,7 +45,7 @@ bool script_decode(const char *bytes, size_t length, struct script_request *ret)
             ret->arguments[count++] = bytes + at;
         else
             return false;
-    return count > 0 && consists_of(ret->node, NAME_BYTES, CONF_NAME_MAX);
+    return count > 0 && name_is_valid(ret->node);
 }
 
 /* Returns the arguments that follow the listed command, or NULL if the request does not match
@@ -73,10 +66,12 @@ static const char *const *match(const struct conf *conf, const struct conf_words
 static bool is_state_and_priority(const char *const *rest)
 {
     bool is_state = false;
+    uint64_t priority;
 
     for (unsigned state = CONF_NOTIFY_MASTER; rest[0] != NULL && state <= CONF_NOTIFY_STOP; state++)
         is_state |= strcmp(rest[0], conf_notify_state_name((enum conf_notify_when)state)) == 0;
-    return is_state && rest[1] != NULL && consists_of(rest[1], DIGITS, 3) && rest[2] == NULL;
+    return is_state && rest[1] != NULL && strlen(rest[1]) <= 3 &&
+           number_parse(rest[1], UINT64_MAX, &priority) && rest[2] == NULL;
 }
 
 bool script_is_listed(const struct conf *conf, const struct script_request *request)

@@ -162,8 +162,8 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
         char subject[CONF_NAME_MAX + 8];
 
         (void)snprintf(subject, sizeof(subject), "check %s", check->name);
-        if (conf_check_socket(conf, i)[0] != '\0')
-            check_socket(doctor, subject, conf_check_socket(conf, i), line);
+        if (conf_client_socket(conf, i)[0] != '\0')
+            check_socket(doctor, subject, conf_client_socket(conf, i), line);
         check_certificate(doctor, subject, conf_word(conf, &check->ca_file, 0), line);
         check_certificate(doctor, subject, conf_word(conf, &check->cert_file, 0), line);
         check_certificate(doctor, subject, conf_word(conf, &check->cert_key_file, 0), line);

@@ -3,9 +3,9 @@
 
 #include "docker/docker.h"
 
-#include "common/array.h"
 #include "common/name.h"
 #include "common/number.h"
+#include "conf/value.h"
 #include "ipc/checker.h"
 
 #include <ctype.h>
@@ -283,19 +283,10 @@ static unsigned parse_ports(const char *list, struct labels *ret,
 /* Accepts the same words as the configuration. YAML may have turned an unquoted yes into True. */
 static bool parse_boolean(const char *text, bool *ret)
 {
-    static const char *const words[][2] = {
-        {"no", "yes"}, {"false", "true"}, {"off", "on"}, {"n", "y"}, {"0", "1"}};
     char word[IPC_SUBJECT_MAX];
     char surplus[IPC_SUBJECT_MAX];
 
-    if (!next_item(&text, word) || next_item(&text, surplus))
-        return false;
-    for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
-        *ret = strcasecmp(word, words[i][true]) == 0;
-        if (*ret || strcasecmp(word, words[i][false]) == 0)
-            return true;
-    }
-    return false;
+    return next_item(&text, word) && !next_item(&text, surplus) && conf_boolean_parse(word, ret);
 }
 
 /* Reads vipgossip.egress, after the other labels. No mistake in it costs the service its address.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "environment/keepalived_check.h"
 
+#include "environment/variable.h"
 #include "model/fail.h"
 #include "parse/section.h"
-#include "parse/setting.h"
 #include "parse/value.h"
 
 #include "common/array.h"
@@ -18,12 +18,6 @@
 
 #define NOTE_BYTES (IMAGE_PORT_TEXT + IMAGE_ENDPOINT_TEXT + 128)
 
-static int set_key(const char *key, struct conf_target *target, const struct conf_place *place,
-                   const char *text)
-{
-    return conf_set(target, place, conf_keyword(CONF_SECTION_CHECK, key), text);
-}
-
 /* --- the script, the command and the port --- */
 
 /* keepalived's times are in seconds, and its timeout defaults to the interval. */
@@ -34,7 +28,7 @@ static int set_seconds(const char *key, struct conf_target *target, const struct
     char duration[IMAGE_ITEM_MAX + 1];
 
     (void)snprintf(duration, sizeof(duration), "%.64ss", text);
-    if (set_key(key, target, place, duration) < 0)
+    if (conf_check_set(key, target, place, duration) < 0)
         return -1;
     if (strcmp(key, "interval") == 0)
         check->timeout_ns = span_min(check->interval_ns, NS_PER_M);
@@ -47,7 +41,7 @@ static int set_weight(const char *key, struct conf_target *target, const struct 
     char weight[IMAGE_ITEM_MAX + 1];
 
     image_weight(text, weight);
-    return strcmp(weight, "0") == 0 ? 0 : set_key(key, target, place, weight);
+    return strcmp(weight, "0") == 0 ? 0 : conf_check_set(key, target, place, weight);
 }
 
 static const struct {
@@ -56,10 +50,8 @@ static const struct {
     int (*set)(const char *key, struct conf_target *target, const struct conf_place *place,
                const char *text);
 } settings[] = {
-    {IMAGE_CHECK_INTERVAL, "interval", set_seconds},
-    {IMAGE_CHECK_TIMEOUT, "timeout", set_seconds},
-    {IMAGE_CHECK_RISE, "rise", set_key},
-    {IMAGE_CHECK_FALL, "fall", set_key},
+    {IMAGE_CHECK_INTERVAL, "interval", set_seconds}, {IMAGE_CHECK_TIMEOUT, "timeout", set_seconds},
+    {IMAGE_CHECK_RISE, "rise", conf_check_set},      {IMAGE_CHECK_FALL, "fall", conf_check_set},
     {IMAGE_CHECK_WEIGHT, "weight", set_weight},
 };
 
@@ -67,7 +59,7 @@ static int end_service_check(const struct image_variable *all, const struct imag
                              struct conf_target *target, const struct conf_place *place)
 {
     if (set_seconds("interval", target, place, check->interval) < 0 ||
-        set_key("fall", target, place, check->fall) < 0)
+        conf_check_set("fall", target, place, check->fall) < 0)
         return -1;
     for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
         const struct image_variable *one = image_get(all, settings[i].role);
@@ -92,9 +84,9 @@ static int add_script(const struct image_variable *all, const struct image_check
         return 0;
     const struct conf_place place = {NULL, 0, script->name, target->draft->error};
     if (conf_section_begin(target, &place, CONF_SECTION_CHECK, check->name) < 0 ||
-        set_key("exec", target, &place, "/bin/sh") < 0 ||
-        set_key("exec", target, &place, "-c") < 0 ||
-        set_key("exec", target, &place, script->text) < 0)
+        conf_check_set("exec", target, &place, "/bin/sh") < 0 ||
+        conf_check_set("exec", target, &place, "-c") < 0 ||
+        conf_check_set("exec", target, &place, script->text) < 0)
         return -1;
     return end_service_check(all, check, target, &place);
 }
@@ -107,7 +99,7 @@ static int add_port(const struct image_variable *all, struct conf_target *target
     if (!image_port_find(all, true, &port))
         return 0;
     if (conf_section_begin(target, &place, CONF_SECTION_CHECK, image_port_check.name) < 0 ||
-        set_key("tcp", target, &place, port.target) < 0)
+        conf_check_set("tcp", target, &place, port.target) < 0)
         return -1;
     return end_service_check(all, &image_port_check, target, &place);
 }
@@ -190,10 +182,11 @@ static int add_link(struct conf_target *target, const struct conf_place *place,
     if (conf_check_index(&target->draft->conf, name) >= 0)
         return 0;
     if (conf_section_begin(target, place, CONF_SECTION_CHECK, name) < 0 ||
-        set_key("interface", target, place, tracked->interface) < 0 ||
-        set_key("rise", target, place, "1") < 0 || set_key("fall", target, place, "1") < 0 ||
+        conf_check_set("interface", target, place, tracked->interface) < 0 ||
+        conf_check_set("rise", target, place, "1") < 0 ||
+        conf_check_set("fall", target, place, "1") < 0 ||
         (strcmp(tracked->weight, "0") != 0 &&
-         set_key("weight", target, place, weight_of(tracked)) < 0))
+         conf_check_set("weight", target, place, weight_of(tracked)) < 0))
         return -1;
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }

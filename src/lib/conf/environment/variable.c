@@ -44,11 +44,6 @@ void conf_variable_wipe(const char *name)
     (void)unsetenv(name);
 }
 
-static int begin_check(const char *name, struct conf_target *target, const struct conf_place *place)
-{
-    return conf_section_begin(target, place, CONF_SECTION_CHECK, name);
-}
-
 int conf_set_all_vips(struct conf_target *target, const struct conf_place *place,
                       const struct conf_keyword *key, const char *text)
 {
@@ -81,8 +76,8 @@ int conf_environment_priority(struct conf_target *target, const struct conf_plac
     return 0;
 }
 
-static int set_check_key(const char *key, struct conf_target *target,
-                         const struct conf_place *place, const char *text)
+int conf_check_set(const char *key, struct conf_target *target, const struct conf_place *place,
+                   const char *text)
 {
     return conf_set(target, place, conf_keyword(CONF_SECTION_CHECK, key), text);
 }
@@ -91,17 +86,10 @@ static int set_check_key(const char *key, struct conf_target *target,
 static int add_check(const char *key, struct conf_target *target, const struct conf_place *place,
                      const char *text)
 {
-    if (begin_check(key, target, place) < 0 || set_check_key(key, target, place, text) < 0)
+    if (conf_section_begin(target, place, CONF_SECTION_CHECK, key) < 0 ||
+        conf_check_set(key, target, place, text) < 0)
         return -1;
     return conf_section_end(target, place, CONF_SECTION_CHECK);
-}
-
-static bool is_set(const char *name)
-{
-    char *text = conf_environment_value(name);
-    const bool ret = text != NULL && text[0] != '\0';
-    free(text);
-    return ret;
 }
 
 /* Sets a key to the value of a variable, unless that is empty or not set. */
@@ -127,7 +115,8 @@ int conf_environment_docker(struct conf_target *target, const struct conf_place 
     if (add_check("docker", target, place, text) < 0)
         return -1;
     struct conf_check *check = &conf->checks[conf->check_count - 1];
-    check->is_swarm_optional = is_set("VIPGOSSIP_POOL") || is_set("VIPGOSSIP_FOLLOW");
+    check->is_swarm_optional =
+        getenv("VIPGOSSIP_POOL") != NULL || getenv("VIPGOSSIP_FOLLOW") != NULL;
     /* A second reply from Docker proves nothing new, and clients without a standby wait for it. */
     check->rise_at_start = false;
     return 0;
@@ -136,9 +125,9 @@ int conf_environment_docker(struct conf_target *target, const struct conf_place 
 int conf_environment_follow(struct conf_target *target, const struct conf_place *place,
                             const char *text)
 {
-    if (begin_check("follow", target, place) < 0 ||
-        set_check_key("container", target, place, text) < 0 ||
-        set_check_key("role", target, place, "yes") < 0 ||
+    if (conf_section_begin(target, place, CONF_SECTION_CHECK, "follow") < 0 ||
+        conf_check_set("container", target, place, text) < 0 ||
+        conf_check_set("role", target, place, "yes") < 0 ||
         set_from("VIPGOSSIP_DOCKER", CONF_SECTION_CHECK, "docker_socket", target) < 0)
         return -1;
     return conf_section_end(target, place, CONF_SECTION_CHECK);
@@ -177,8 +166,9 @@ int conf_environment_dns(struct conf_target *target, const struct conf_place *pl
     const char *at = strchr(text, '@');
     (void)snprintf(name, sizeof(name), "%s", text);
     name[strcspn(name, "@")] = '\0';
-    if (begin_check("dns", target, place) < 0 || set_check_key("dns", target, place, name) < 0 ||
-        (at != NULL && set_check_key("server", target, place, at + 1) < 0))
+    if (conf_section_begin(target, place, CONF_SECTION_CHECK, "dns") < 0 ||
+        conf_check_set("dns", target, place, name) < 0 ||
+        (at != NULL && conf_check_set("server", target, place, at + 1) < 0))
         return -1;
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }

@@ -13,6 +13,9 @@ int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *
 void conf_variable_wipe(const char *name);
 int conf_set_all_vips(struct conf_target *target, const struct conf_place *place,
                       const struct conf_keyword *key, const char *text);
+/* Sets a key of the check that `target` points at. */
+int conf_check_set(const char *key, struct conf_target *target, const struct conf_place *place,
+                   const char *text);
 /* Adds a node that is named after its only address. */
 int conf_peer_add(struct conf_target *target, const struct conf_place *place,
                   const struct conf_address *address);

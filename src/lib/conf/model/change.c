@@ -128,15 +128,6 @@ static int self_change_is_allowed(const struct conf_reload *reload, unsigned sel
     return 0;
 }
 
-/* Returns the name of the first VIP in mode quorum, or NULL. */
-static const char *first_quorum_vip(const struct conf *conf)
-{
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        if (conf->vips[i].mode == CONF_QUORUM)
-            return conf->vips[i].name;
-    return NULL;
-}
-
 /* Counts the nodes of `after` that are not in `before`. */
 static unsigned count_new_nodes(const struct conf *before, const struct conf *after)
 {
@@ -163,23 +154,23 @@ static int voter_count_is_allowed(const struct conf_reload *reload, struct conf_
 {
     const unsigned added = count_new_nodes(reload->before, reload->after);
     const unsigned removed = count_new_nodes(reload->after, reload->before);
-    const char *vip = first_quorum_vip(reload->after);
+    const struct conf_vip *vip = conf_find_quorum_vip(reload->after);
 
     if (vip == NULL)
-        vip = first_quorum_vip(reload->before);
+        vip = conf_find_quorum_vip(reload->before);
     if (added + removed > 1)
         return conf_error_set(
             error,
             "vip \"%.63s\" is in mode quorum, which allows only one voter to be added or removed "
             "at a time (%u added, %u removed); apply one change on every node, and wait until "
             "'vipgossip status' reports no configuration mismatch before the next",
-            vip, added, removed);
+            vip->name, added, removed);
     if (removed > 0 && __builtin_popcountll(conf_nodes(reload->after)) == 1)
         return conf_error_set(
             error,
             "vip \"%.63s\" is in mode quorum, where one of two voters is not a majority and cannot "
             "remove the other by a reload; stop both nodes, then start the remaining one",
-            vip);
+            vip->name);
     return 0;
 }
 
@@ -187,7 +178,7 @@ static int voters_are_allowed(const struct conf_reload *reload, struct conf_erro
 {
     const struct conf *after = reload->after;
 
-    if (first_quorum_vip(reload->before) == NULL && first_quorum_vip(after) == NULL)
+    if (conf_find_quorum_vip(reload->before) == NULL && conf_find_quorum_vip(after) == NULL)
         return 0;
     if (voter_count_is_allowed(reload, error) < 0)
         return -1;

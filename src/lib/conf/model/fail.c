@@ -2,6 +2,7 @@
 /* Builds error messages and warnings, and finds suggestions for misspelt words. */
 #include "model/fail.h"
 
+#include "common/span.h"
 #include "conf/character.h"
 #include "text/buffer.h"
 #include "text/secret.h"
@@ -175,12 +176,6 @@ int conf_fail_node(const struct conf_place *place, const struct conf *conf, cons
     return conf_fail(place, "\"%.64s\" is not a configured node; the nodes are: %s", name, names);
 }
 
-static unsigned min3(unsigned a, unsigned b, unsigned c)
-{
-    const unsigned ab = a < b ? a : b;
-    return ab < c ? ab : c;
-}
-
 /* Returns the Levenshtein distance. */
 static unsigned edit_distance(const char *a, const char *b)
 {
@@ -194,7 +189,7 @@ static unsigned edit_distance(const char *a, const char *b)
         for (size_t j = 0; j < length; j++) {
             const unsigned changed = diagonal + (a[i] == b[j] ? 0 : 1);
             diagonal = row[j + 1];
-            row[j + 1] = min3(row[j] + 1, diagonal + 1, changed);
+            row[j + 1] = (unsigned)span_min(span_min(row[j], diagonal) + 1, changed);
         }
     }
     return row[length];

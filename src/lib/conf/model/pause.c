@@ -5,6 +5,7 @@
 
 #include "common/span.h"
 #include "conf/members.h"
+#include "conf/query.h"
 
 #include <inttypes.h>
 
@@ -15,14 +16,6 @@ static uint32_t seconds_up(uint64_t span_ns)
     return (uint32_t)((span_ns + NS_PER_S - 1) / NS_PER_S);
 }
 
-static const struct conf_vip *find_quorum(const struct conf *conf)
-{
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        if (conf->vips[i].mode == CONF_QUORUM)
-            return &conf->vips[i];
-    return NULL;
-}
-
 uint64_t conf_pause_least_ns(uint64_t interval_ns)
 {
     return interval_ns / NS_PER_MS * 7 / 10 * NS_PER_MS;
@@ -30,7 +23,7 @@ uint64_t conf_pause_least_ns(uint64_t interval_ns)
 
 uint64_t conf_pause_tolerance_ns(const struct conf *conf)
 {
-    return find_quorum(conf) != NULL ? 0 : conf->pause_tolerance_ns;
+    return conf_find_quorum_vip(conf) != NULL ? 0 : conf->pause_tolerance_ns;
 }
 
 unsigned conf_pause_tolerance_s(const struct conf *conf)
@@ -114,7 +107,7 @@ static void note_short_leases(const struct conf *conf, const struct notes *notes
 
 void conf_pause_notes(const struct conf *conf, conf_noter *note, void *arg)
 {
-    const struct conf_vip *quorum = find_quorum(conf);
+    const struct conf_vip *quorum = conf_find_quorum_vip(conf);
     const struct notes notes = {note, arg};
 
     if (conf->pause_tolerance_ns == 0)

@@ -140,6 +140,14 @@ const struct conf_vip *conf_find_vip_without_fail_open(const struct conf *conf,
     return NULL;
 }
 
+const struct conf_vip *conf_find_quorum_vip(const struct conf *conf)
+{
+    for (unsigned i = 0; i < conf->vip_count; i++)
+        if (conf->vips[i].mode == CONF_QUORUM)
+            return &conf->vips[i];
+    return NULL;
+}
+
 int conf_check_index(const struct conf *conf, const char *name)
 {
     for (int i = 0; i < conf->check_count; i++)
@@ -182,18 +190,12 @@ bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX +
     return true;
 }
 
-static const char *unix_socket(const struct conf *conf, const struct conf_words *socket)
+static const struct conf_words *find_socket(const struct conf *conf, unsigned client)
 {
-    const char *text = conf_word(conf, socket, 0);
-
-    return strncmp(text, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) == 0 ? "" : text;
-}
-
-const char *conf_check_socket(const struct conf *conf, unsigned check)
-{
-    const struct conf_check *one = &conf->checks[check];
-
-    return unix_socket(conf, one->kind == CONF_CHECK_DOCKER ? &one->target : &one->socket);
+    if (client >= conf->check_count)
+        return &conf->pools[client - conf->check_count].socket;
+    const struct conf_check *check = &conf->checks[client];
+    return check->kind == CONF_CHECK_DOCKER ? &check->target : &check->socket;
 }
 
 unsigned conf_client_count(const struct conf *conf)
@@ -203,9 +205,9 @@ unsigned conf_client_count(const struct conf *conf)
 
 const char *conf_client_socket(const struct conf *conf, unsigned client)
 {
-    if (client < conf->check_count)
-        return conf_check_socket(conf, client);
-    return unix_socket(conf, &conf->pools[client - conf->check_count].socket);
+    const char *text = conf_word(conf, find_socket(conf, client), 0);
+
+    return strncmp(text, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) == 0 ? "" : text;
 }
 
 const char *conf_client_text(const struct conf *conf, unsigned client,

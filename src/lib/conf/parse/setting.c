@@ -15,6 +15,7 @@
 #include "common/name.h"
 #include "conf/routed.h"
 #include "conf/url.h"
+#include "conf/value.h"
 #include "log/log.h"
 #include "text/secret.h"
 
@@ -67,15 +68,11 @@ int conf_node_named(struct conf_draft *draft, const struct conf_place *place, co
 
 static int parse_boolean(struct conf_input *in)
 {
-    const bool is_true =
-        conf_is_one_of(in->text, (const char *const[]){"true", "yes", "on", "y", "1", NULL});
-    if (!is_true &&
-        !conf_is_one_of(in->text, (const char *const[]){"false", "no", "off", "n", "0", NULL}))
-        return conf_fail(in->place,
-                         "\"%.64s\" is not a boolean; expected true, yes, on, false, no or off",
-                         in->text);
-    *(bool *)in->field = is_true;
-    return 0;
+    if (conf_boolean_parse(in->text, in->field))
+        return 0;
+    return conf_fail(in->place,
+                     "\"%.64s\" is not a boolean; expected true, yes, on, false, no or off",
+                     in->text);
 }
 
 static int parse_number(struct conf_input *in)

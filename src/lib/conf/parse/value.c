@@ -31,6 +31,13 @@ int conf_value_name(const struct conf_place *place, const char *text,
     return 0;
 }
 
+bool conf_boolean_parse(const char *text, bool *ret)
+{
+    *ret = conf_is_one_of(text, (const char *const[]){"true", "yes", "on", "y", "1", NULL});
+    return *ret ||
+           conf_is_one_of(text, (const char *const[]){"false", "no", "off", "n", "0", NULL});
+}
+
 /* Detects a key given in place of a path. A base64 key may start with a slash; a path with a
  * random-looking name is accepted if the file exists. */
 static bool is_misplaced_secret(const char *text)

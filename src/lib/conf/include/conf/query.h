@@ -15,9 +15,6 @@ bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX +
 /* The Docker socket of a check is either a path, or this prefix followed by HOST:PORT. */
 #define CONF_DOCKER_TCP "tcp://"
 
-/* Returns the Unix socket that a check connects to, or "". */
-const char *conf_check_socket(const struct conf *conf, unsigned check);
-
 /* Checks and pools connect to sockets. These functions number the checks first, then the pools. */
 #define CONF_CLIENTS_MAX (CHECKS_MAX + CONF_POOLS_MAX)
 #define CONF_CLIENT_TEXT (CONF_NAME_MAX + 8)
@@ -54,6 +51,8 @@ uint32_t conf_vip_group(const struct conf *conf, unsigned vip);
 const struct conf_vip *conf_find_vip_without_fail_open(const struct conf *conf,
                                                        const struct conf_check *check);
 
+/* Returns the first VIP in mode quorum, or NULL. */
+const struct conf_vip *conf_find_quorum_vip(const struct conf *conf);
 /* Returns one bit per VIP that the check applies to. */
 uint32_t conf_check_vips(const struct conf *conf, const struct conf_check *check);
 /* Returns true if the check tests the host rather than a service. */

@@ -58,7 +58,7 @@ static void test_each_check_variable_makes_one_check(void **state)
     assert_int_equal(conf.checks[0].kind, CONF_CHECK_CONTAINER);
     assert_true(conf.checks[0].role);
     assert_string_equal(word(&conf.checks[0].target), "proxy_traefik");
-    assert_string_equal(conf_check_socket(&conf, 0), "/var/run/docker.sock");
+    assert_string_equal(conf_client_socket(&conf, 0), "/var/run/docker.sock");
     assert_string_equal(word(&conf.checks[1].target), "127.0.0.1:80");
     assert_false(conf.checks[1].role);
     assert_int_equal(conf.checks[1].rise, 2);
@@ -66,7 +66,7 @@ static void test_each_check_variable_makes_one_check(void **state)
     assert_string_equal(word(&conf.checks[3].target), "pi.hole");
     assert_string_equal(word(&conf.checks[3].server), "[::1]:53");
     assert_string_equal(READ(OURS, "VIPGOSSIP_FOLLOW=a", "VIPGOSSIP_DOCKER=/d.sock"), "");
-    assert_string_equal(conf_check_socket(&conf, 1), "/d.sock");
+    assert_string_equal(conf_client_socket(&conf, 1), "/d.sock");
     assert_true(conf.checks[0].is_swarm_optional);
     assert_string_equal(READ(OURS, "VIPGOSSIP_DOCKER=/d.sock"), "");
     assert_false(conf.checks[0].is_swarm_optional);

@@ -152,8 +152,8 @@ static void test_a_docker_engine_may_be_behind_a_proxy(void **state)
         read_good(text, &conf);
         assert_string_equal(conf_word(&conf, &conf.checks[0].target, 0), cases[i][1]);
         assert_string_equal(conf_word(&conf, &conf.checks[1].socket, 0), cases[i][1]);
-        assert_string_equal(conf_check_socket(&conf, 0), "");
-        assert_string_equal(conf_check_socket(&conf, 1), "");
+        assert_string_equal(conf_client_socket(&conf, 0), "");
+        assert_string_equal(conf_client_socket(&conf, 1), "");
     }
 }
 

@@ -358,9 +358,10 @@ static int finish(const struct image_variable *all, struct conf_target *target)
         tolerate_pauses(all, conf);
     if (getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
+    const uint64_t delay_ns = default_delay_ns(all, conf);
     for (int i = 0; i < conf->vip_count; i++)
         if (conf->vips[i].preempt && conf->vips[i].pool == 0)
-            conf->vips[i].preempt_delay_ns = default_delay_ns(all, conf);
+            conf->vips[i].preempt_delay_ns = delay_ns;
     return 0;
 }
 

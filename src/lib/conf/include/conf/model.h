@@ -270,7 +270,7 @@ struct conf {
     struct conf_words hook; /* program and arguments; count 0: none */
     uint32_t hook_id;       /* name_id() of the hook's path, as the engine gets no `words` */
     bool hook_is_cloud;     /* the hook is vipgossip-cloud */
-    bool webhook_is_hook;   /* set as 1.2 set a hook, so a program also expects the hook's events */
+    bool webhook_is_hook;   /* stands in for the shipped script, so it gets the hook's events */
     bool has_hook_timeout;  /* set explicitly, so it also ends a container's notify script */
     uint64_t hook_timeout_ns;
     struct conf_words webhook; /* the URL, also if it comes from the file; count 0: none */

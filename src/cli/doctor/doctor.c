@@ -221,18 +221,11 @@ static void fetch_status(struct doctor *doctor)
 static int find_self(const struct doctor *doctor)
 {
     const char *name = snapshot_text_or(doctor->status->node, doctor->conf.self_name);
-    struct conf_address *addresses;
 
     if (name[0] != '\0' || !doctor->has_host)
         return conf_node_index(&doctor->conf, name);
-    addresses = calloc(doctor->host.address_count + 1, sizeof(*addresses));
-    if (addresses == NULL)
-        return -1;
-    for (size_t i = 0; i < doctor->host.address_count; i++)
-        addresses[i] = doctor->host.addresses[i].address;
-    const int self = local_find_self(&doctor->conf, addresses, doctor->host.address_count);
-    free(addresses);
-    return self < 0 ? -1 : self;
+    const uint64_t nodes = host_find_nodes(&doctor->host, &doctor->conf);
+    return __builtin_popcountll(nodes) == 1 ? __builtin_ctzll(nodes) : -1;
 }
 
 static void gather_facts(struct doctor *doctor, const struct invocation *invocation)

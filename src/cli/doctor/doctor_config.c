@@ -168,10 +168,8 @@ static void say_unknown_node(const struct doctor *doctor, struct doctor_line *li
     char configured[LIST_BYTES];
     char here[LIST_BYTES];
     const size_t count = local_addresses(&doctor->host, addresses);
-    unsigned matches = 0;
+    const int matches = __builtin_popcountll(host_find_nodes(&doctor->host, &doctor->conf));
 
-    for (unsigned i = 0; i < doctor->conf.node_count; i++)
-        matches += local_has_node(&doctor->conf.nodes[i], addresses, count) ? 1 : 0;
     local_list_nodes(&doctor->conf, configured, sizeof(configured));
     local_list_addresses(addresses, count, here, sizeof(here));
     if (doctor->conf.self_name[0] != '\0')
@@ -251,7 +249,6 @@ static void say_no_address(const struct doctor *doctor, struct doctor_line *line
 void doctor_node(const struct doctor *doctor, struct doctor_line *line)
 {
     char list[LIST_BYTES];
-    bool is_here = false;
 
     if (doctor->self < 0) {
         say_unknown_node(doctor, line);
@@ -263,8 +260,7 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
         return;
     }
     local_list_addresses(node->addresses, node->address_count, list, sizeof(list));
-    for (size_t i = 0; i < doctor->host.address_count; i++)
-        is_here = is_here || conf_node_has_address(node, &doctor->host.addresses[i].address);
+    const bool is_here = (host_find_nodes(&doctor->host, &doctor->conf) >> doctor->self & 1) != 0;
     if (is_here && doctor->scan.has_duplicate) {
         const char *mac = CONF_MAC_STRING(doctor->scan.duplicate_mac);
 

@@ -122,8 +122,8 @@ static int wait_for_self(struct parent *parent, int *ret_self)
             locate_adapt_conf(conf);
         if (conf->is_open)
             (void)identity_find(conf, NULL, &(struct conf_error){0});
-        *ret_self = end == CONTINUE ? locate_self(conf) : LOCAL_SELF_NONE;
-    } while (end == CONTINUE && *ret_self == LOCAL_SELF_NONE);
+        *ret_self = end == CONTINUE ? locate_self(conf) : LOCATE_NONE;
+    } while (end == CONTINUE && *ret_self == LOCATE_NONE);
     return stop_idle_engine(parent, end);
 }
 
@@ -225,7 +225,7 @@ static int find_self(struct parent *parent)
     if (conf->is_open && find_identity(conf) < 0)
         return START_EXIT_CONF;
     int self = locate_self(conf);
-    if (self == LOCAL_SELF_NONE) {
+    if (self == LOCATE_NONE) {
         int result;
 
         if (open_control(parent) < 0 || keeper_clean_up(conf) < 0)

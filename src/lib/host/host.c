@@ -41,6 +41,17 @@ unsigned host_link_of(const struct host *host, const struct conf_address *addres
     return 0;
 }
 
+uint64_t host_find_nodes(const struct host *host, const struct conf *conf)
+{
+    uint64_t ret = 0;
+
+    for (unsigned node = 0; node < conf->node_count; node++)
+        for (size_t i = 0; i < host->address_count; i++)
+            if (conf_node_has_address(&conf->nodes[node], &host->addresses[i].address))
+                ret |= UINT64_C(1) << node;
+    return ret;
+}
+
 static bool reaches(const struct kernel_address *from, const struct conf_address *target)
 {
     return conf_same_network(from->peer.family != 0 ? &from->peer : &from->address, target,

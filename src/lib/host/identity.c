@@ -36,13 +36,11 @@ bool identity_host_name(char ret[static CONF_NAME_MAX + 1])
 
 static int find_name(struct conf *conf, const struct host *host, struct conf_error *error)
 {
-    for (unsigned i = 0; i < conf->node_count; i++) {
-        if (count_local(host, &conf->nodes[i]) > 0) {
-            memcpy(conf->self_name, conf->nodes[i].name, sizeof(conf->self_name));
-            return 0;
-        }
-    }
-    if (!identity_host_name(conf->self_name))
+    const uint64_t nodes = host_find_nodes(host, conf);
+
+    if (nodes != 0)
+        memcpy(conf->self_name, conf->nodes[__builtin_ctzll(nodes)].name, sizeof(conf->self_name));
+    else if (!identity_host_name(conf->self_name))
         return conf_error_set(
             error,
             "the host name is not a valid node name (1 to %d letters, digits and . _ : "

@@ -6,29 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-bool local_has_node(const struct conf_node *node, const struct conf_address *addresses,
-                    size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        if (conf_node_has_address(node, &addresses[i]))
-            return true;
-    return false;
-}
-
-int local_find_self(const struct conf *conf, const struct conf_address *addresses, size_t count)
-{
-    int self = LOCAL_SELF_NONE;
-
-    for (int node = 0; node < conf->node_count; node++) {
-        if (!local_has_node(&conf->nodes[node], addresses, count))
-            continue;
-        if (self != LOCAL_SELF_NONE)
-            return LOCAL_SELF_SEVERAL;
-        self = node;
-    }
-    return self;
-}
-
 static bool route_contains(const struct local_route *route, const struct conf_address *address)
 {
     return route->network.prefix != 0 && !conf_address_is_link_local_v6(&route->network) &&

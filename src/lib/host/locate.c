@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "host/locate.h"
 
+#include "common/bits.h"
 #include "conf/endpoint.h"
 #include "conf/environment.h"
 #include "host/host.h"
@@ -11,16 +12,10 @@
 
 #include <net/if.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #define LIST_BYTES        512
 #define DESCRIPTION_BYTES (2 * LIST_BYTES + 32)
-
-struct addresses {
-    size_t count;
-    struct conf_address *items;
-};
 
 static int read_host(struct host *ret)
 {
@@ -32,50 +27,37 @@ static int read_host(struct host *ret)
     return result;
 }
 
-static int list_addresses(struct addresses *ret)
-{
-    struct host host;
-
-    if (read_host(&host) < 0)
-        return -1;
-    ret->items = calloc(host.address_count + 1, sizeof(*ret->items));
-    for (size_t i = 0; ret->items != NULL && i < host.address_count; i++)
-        ret->items[ret->count++] = host.addresses[i].address;
-    host_deinit(&host);
-    if (ret->items != NULL)
-        return 0;
-    log_error("out of memory");
-    return -1;
-}
-
 /* Formats the configured and the local addresses for the log. */
-static const char *describe_addresses(const struct conf *conf, const struct addresses *local,
+static const char *describe_addresses(const struct conf *conf, const struct host *host,
                                       char ret[static DESCRIPTION_BYTES])
 {
     char configured[LIST_BYTES];
-    char here[LIST_BYTES];
+    char here[LIST_BYTES] = "";
 
     local_list_nodes(conf, configured, sizeof(configured));
-    local_list_addresses(local->items, local->count, here, sizeof(here));
-    (void)snprintf(ret, DESCRIPTION_BYTES, "configured: %s; on this host: %s", configured, here);
+    for (size_t i = 0; i < host->address_count; i++)
+        (void)buffer_append_or_mark(here, sizeof(here), "%s%s", buffer_separator(here, ", "),
+                                    CONF_ADDRESS_STRING(&host->addresses[i].address));
+    (void)snprintf(ret, DESCRIPTION_BYTES, "configured: %s; on this host: %s", configured,
+                   here[0] != '\0' ? here : "none");
     return ret;
 }
 
 bool locate_has_vip_address(const struct conf *conf)
 {
-    struct addresses local = {0};
+    struct host host;
     bool ret = false;
 
-    (void)list_addresses(&local);
-    for (size_t i = 0; i < local.count; i++)
-        ret |= conf_has_vip_address(conf, &local.items[i]);
-    free(local.items);
+    (void)read_host(&host);
+    for (size_t i = 0; i < host.address_count; i++)
+        ret |= conf_has_vip_address(conf, &host.addresses[i].address);
+    host_deinit(&host);
     return ret;
 }
 
 void locate_log_none(const struct conf *conf)
 {
-    struct addresses local = {0};
+    struct host host;
     char text[DESCRIPTION_BYTES];
 
     if (conf->is_open && locate_has_vip_address(conf)) {
@@ -84,30 +66,33 @@ void locate_log_none(const struct conf *conf)
     } else if (conf->is_open) {
         log_warning("this host has no address on the link of a VIP yet; waiting for one. If none "
                     "is expected, correct the VIP's address, set its interface, or set join");
-    } else if (list_addresses(&local) == 0) {
+    } else if (read_host(&host) == 0) {
         log_warning("this host has no node address yet; waiting for one (%s). If none is expected, "
                     "correct the addresses or name this node with -n NODE or VIPGOSSIP_NODE, then "
                     "restart vipgossipd",
-                    describe_addresses(conf, &local, text));
+                    describe_addresses(conf, &host, text));
+        host_deinit(&host);
     }
-    free(local.items);
 }
 
-static void log_several(const struct conf *conf, const struct addresses *local)
+static int find_self_by_address(const struct conf *conf, const struct host *host)
 {
+    const uint64_t nodes = host_find_nodes(host, conf);
     char names[LIST_BYTES] = "";
     char text[DESCRIPTION_BYTES];
 
-    for (unsigned node = 0; node < conf->node_count; node++)
-        if (local_has_node(&conf->nodes[node], local->items, local->count))
-            (void)buffer_append_whole(names, sizeof(names), "%s%s", buffer_separator(names, ", "),
-                                      conf->nodes[node].name);
+    if (__builtin_popcountll(nodes) <= 1)
+        return nodes != 0 ? __builtin_ctzll(nodes) : LOCATE_NONE;
+    EACH_BIT (node, nodes)
+        (void)buffer_append_whole(names, sizeof(names), "%s%s", buffer_separator(names, ", "),
+                                  conf->nodes[node].name);
     log_error("this host has the addresses of several nodes: %s (%s); correct the addresses, or "
               "name this node with -n NODE or VIPGOSSIP_NODE",
-              names, describe_addresses(conf, local, text));
+              names, describe_addresses(conf, host, text));
+    return LOCATE_SEVERAL;
 }
 
-static int find_self_by_name(const struct conf *conf, const struct addresses *local)
+static int find_self_by_name(const struct conf *conf, const struct host *host)
 {
     const int self = conf_node_index(conf, conf->self_name);
 
@@ -116,8 +101,8 @@ static int find_self_by_name(const struct conf *conf, const struct addresses *lo
         return LOCATE_FAILED;
     }
     if (conf->nodes[self].address_count == 0)
-        return LOCAL_SELF_NONE;
-    if (!local_has_node(&conf->nodes[self], local->items, local->count))
+        return LOCATE_NONE;
+    if ((host_find_nodes(host, conf) >> self & 1) == 0)
         log_warning("this host has none of the addresses of node %s yet; waiting for one",
                     conf->self_name);
     return self;
@@ -125,15 +110,13 @@ static int find_self_by_name(const struct conf *conf, const struct addresses *lo
 
 int locate_self(const struct conf *conf)
 {
-    struct addresses local = {0};
+    struct host host;
 
-    if (list_addresses(&local) < 0)
+    if (read_host(&host) < 0)
         return LOCATE_FAILED;
-    const int self = conf->self_name[0] != '\0' ? find_self_by_name(conf, &local)
-                                                : local_find_self(conf, local.items, local.count);
-    if (self == LOCAL_SELF_SEVERAL)
-        log_several(conf, &local);
-    free(local.items);
+    const int self = conf->self_name[0] != '\0' ? find_self_by_name(conf, &host)
+                                                : find_self_by_address(conf, &host);
+    host_deinit(&host);
     return self;
 }
 
@@ -200,14 +183,6 @@ int locate_interfaces(const struct conf *conf, int self, struct vip_interfaces *
 
 /* --- environment variables of keepalived's container images --- */
 
-static bool lists_this_host(const struct conf *conf, const struct host *host)
-{
-    for (size_t i = 0; i < host->address_count; i++)
-        if (conf_has_node_address(conf, &host->addresses[i].address))
-            return true;
-    return false;
-}
-
 static void add_self(struct conf *conf)
 {
     struct conf_address source;
@@ -264,7 +239,7 @@ void locate_adapt_conf(struct conf *conf)
         return;
     if (host_read(&host) < 0)
         return;
-    if (conf_environment_may_lack_self() && !conf->is_open && !lists_this_host(conf, &host))
+    if (conf_environment_may_lack_self() && !conf->is_open && host_find_nodes(&host, conf) == 0)
         add_self(conf);
     for (unsigned vip = 0; vip < conf->vip_count; vip++)
         if (conf_environment_guesses_interface())

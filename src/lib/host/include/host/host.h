@@ -29,6 +29,8 @@ const struct kernel_link *host_find_link_named(const struct host *host, const ch
 /* Returns the index of the interface that has the address, or 0. */
 unsigned host_link_of(const struct host *host, const struct conf_address *address);
 
+/* Returns one bit for each node that has one of the host's addresses. */
+uint64_t host_find_nodes(const struct host *host, const struct conf *conf);
 /* Returns true if `found`, an address of `host`, is the main global address of its family on its
  * interface. That is the oldest one in the gateway's network, or else the oldest of all. */
 bool host_is_main_address(const struct host *host, const struct kernel_address *found);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-/* local: matches addresses against nodes and connected routes. Does no I/O. */
+/* local: matches addresses against connected routes, and lists them. Does no I/O. */
 #pragma once
 
 #include "conf/conf.h"
@@ -13,17 +13,6 @@ struct local_route {
     unsigned ifindex;
     uint32_t metric;
 };
-
-/* Failures of local_find_self(). */
-#define LOCAL_SELF_NONE    (-1)
-#define LOCAL_SELF_SEVERAL (-2)
-
-/* Returns the index of the only node that has one of `addresses`, or LOCAL_SELF_*. */
-int local_find_self(const struct conf *conf, const struct conf_address *addresses, size_t count);
-
-/* True if the node has one of `addresses`. */
-bool local_has_node(const struct conf_node *node, const struct conf_address *addresses,
-                    size_t count);
 
 /*
  * Returns the connected route that contains `address`, or NULL. The longest prefix wins, then the

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: MIT
 /*
- * locate: determines which node this host is and which interface each VIP belongs on, by applying
- * the rules of local.h to the kernel's addresses and routes.
+ * locate: determines which node this host is and which interface each VIP belongs on, from the
+ * kernel's addresses and routes.
  */
 #pragma once
 
 #include "conf/conf.h"
-#include "host/local.h"
 
-#define LOCATE_FAILED (-3) /* an error, distinct from the LOCAL_SELF_* values */
+/* Failures of locate_self(). */
+#define LOCATE_NONE    (-1)
+#define LOCATE_SEVERAL (-2)
+#define LOCATE_FAILED  (-3)
 
 struct vip_interfaces {
     char names[VIPS_MAX][16];
@@ -16,7 +18,7 @@ struct vip_interfaces {
 
 /*
  * Finds this host's node by conf->self_name, or else by the local addresses. Returns its index;
- * LOCAL_SELF_NONE, which the caller logs with locate_log_none(); or another negative number after
+ * LOCATE_NONE, which the caller logs with locate_log_none(); or another negative number after
  * logging the reason.
  */
 int locate_self(const struct conf *conf);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "base/lookup.h"
-#include "host/local.h"
+#include "host/host.h"
 
 #include <arpa/inet.h>
 #include <setjmp.h>
@@ -38,33 +38,30 @@ static struct conf *cluster_new(void)
 
 struct self_case {
     const char *local[3];
-    int expected;
+    uint64_t expected; /* one bit per node */
 };
 
 static void test_the_local_addresses_tell_which_node_this_is(void **state)
 {
     static const struct self_case cases[] = {
-        {{"127.0.0.1", "192.168.4.1"}, 0},
-        {{"127.0.0.1", "192.168.4.2"}, 1},
-        {{"fd00::1"}, 0},
-        {{"192.168.4.1", "fd00::1"}, 0},
-        {{"192.168.4.9", "fd00::2"}, LOCAL_SELF_NONE},
-        {{NULL}, LOCAL_SELF_NONE},
-        {{"192.168.4.2", "fd00::1"}, LOCAL_SELF_SEVERAL},
+        {{"127.0.0.1", "192.168.4.1"}, 1}, {{"127.0.0.1", "192.168.4.2"}, 2}, {{"fd00::1"}, 1},
+        {{"192.168.4.1", "fd00::1"}, 1},   {{"192.168.4.9", "fd00::2"}, 0},   {{NULL}, 0},
+        {{"192.168.4.2", "fd00::1"}, 3},
     };
     struct conf *conf = cluster_new();
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct conf_address local[3];
+        struct kernel_address local[3];
         size_t count = 0;
 
         while (count < 3 && cases[i].local[count] != NULL) {
             /* The kernel's prefix is the network's; it does not count. */
-            local[count] = address_of(cases[i].local[count], 24);
+            local[count].address = address_of(cases[i].local[count], 24);
             count++;
         }
-        if (local_find_self(conf, local, count) != cases[i].expected)
+        const struct host host = {.addresses = local, .address_count = count};
+        if (host_find_nodes(&host, conf) != cases[i].expected)
             fail_msg("case %zu", i);
     }
     free(conf);

@@ -6,7 +6,6 @@
 #include "doctor.h"
 
 #include "conf/routed.h"
-#include "host/default_route.h"
 #include "host/rtnetlink.h"
 #include "text/buffer.h"
 
@@ -55,7 +54,7 @@ static void write_route_command(const struct kernel_link *link, const char *to,
     struct netlink netlink;
 
     if (netlink_open(&netlink, NETLINK_ROUTE) == 0)
-        gateway = default_route_gateway(&netlink, AF_INET, link->ifindex);
+        gateway = host_find_gateway(&netlink, AF_INET, link->ifindex);
     netlink_close(&netlink);
     text[0] = '\0';
     if (gateway.family != 0)

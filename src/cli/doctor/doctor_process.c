@@ -98,7 +98,7 @@ const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
 
     *ret_pid = search.pid;
     if (search.found == NULL && doctor->status->container &&
-        vrrp_daemon_is_running_below(doctor->root) > 0)
+        vrrp_daemon_is_running(doctor->root) > 0)
         return "keepalived";
     return search.found;
 }

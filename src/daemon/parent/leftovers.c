@@ -16,7 +16,7 @@ static const char *link_name(const struct host *host, const struct kernel_addres
 
 static const char *why_keepalived_may_serve(void)
 {
-    const int result = vrrp_daemon_is_running();
+    const int result = vrrp_daemon_is_running("");
 
     if (result < 0)
         return "/proc/net, which shows a running keepalived, cannot be read";

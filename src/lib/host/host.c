@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "host/host.h"
 
-#include "host/default_route.h"
 #include "host/rtnetlink.h"
 
 #include <errno.h>
@@ -174,6 +173,37 @@ bool host_connected_parse(struct nlmsghdr *message, struct local_route *ret)
     return kernel_route_parse(message, &route) && read_connected(&route, ret);
 }
 
+/* Replaces `best`, which starts zeroed, if `route` is a default route that the kernel prefers. */
+static void choose_default(struct kernel_route *best, const struct kernel_route *route)
+{
+    if (route->network.prefix == 0 && (best->ifindex == 0 || route->metric < best->metric))
+        *best = *route;
+}
+
+struct gateway_search {
+    unsigned ifindex;
+    struct kernel_route best;
+};
+
+/* A multipath route matches the request by any next hop, but only its first is parsed. */
+static void visit_gateway(void *arg, struct nlmsghdr *message)
+{
+    struct gateway_search *search = arg;
+    struct kernel_route route;
+
+    if (kernel_route_parse(message, &route) && route.ifindex == search->ifindex &&
+        route.gateway.family != 0)
+        choose_default(&search->best, &route);
+}
+
+struct conf_address host_find_gateway(struct netlink *netlink, uint8_t family, unsigned ifindex)
+{
+    struct gateway_search search = {.ifindex = ifindex};
+
+    (void)rtnetlink_dump_routes(netlink, family, ifindex, NETLINK_VISITOR(visit_gateway, &search));
+    return search.best.gateway;
+}
+
 /* The route that the kernel adds for an address's own network does not count. */
 static void note_source(struct host *host, const struct kernel_route *route)
 {
@@ -194,7 +224,7 @@ static void add_route(void *arg, struct nlmsghdr *message)
 
     if (!kernel_route_parse(message, &route))
         return;
-    default_route_choose(
+    choose_default(
         route.network.family == AF_INET ? &reading->default_ipv4 : &reading->default_ipv6, &route);
     note_source(host, &route);
     if (read_connected(&route, &found))

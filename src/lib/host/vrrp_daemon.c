@@ -89,14 +89,9 @@ static int has_socket(const char *root, uint8_t family)
     return has_failed ? -EIO : count > 0;
 }
 
-int vrrp_daemon_is_running_below(const char *root)
+int vrrp_daemon_is_running(const char *root)
 {
     const int result = has_socket(root, AF_INET);
 
     return result != 0 ? result : has_socket(root, AF_INET6);
-}
-
-int vrrp_daemon_is_running(void)
-{
-    return vrrp_daemon_is_running_below("");
 }

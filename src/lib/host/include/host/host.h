@@ -4,6 +4,7 @@
 
 #include "host/kernel.h"
 #include "host/local.h"
+#include "host/netlink.h"
 
 struct host {
     size_t link_count;
@@ -43,6 +44,9 @@ unsigned host_link_of_vip(const struct host *host, const struct conf *conf,
 /* Parses RTM_NEWROUTE. Returns false unless it is a connected route of the main table. */
 bool host_connected_parse(struct nlmsghdr *message, struct local_route *ret);
 
+/* Returns the gateway of an interface's best default route that has one. Its family is 0 if there
+ * is none. */
+struct conf_address host_find_gateway(struct netlink *netlink, uint8_t family, unsigned ifindex);
 /* Looks up `address` in the kernel's neighbour table. Returns false if no MAC address is known;
  * `ret_failed` then says whether the kernel has tried to resolve it. */
 bool host_find_neighbour(const struct conf_address *address, uint8_t ret_mac[KERNEL_MAC_BYTES],

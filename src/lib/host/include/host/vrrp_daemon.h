@@ -18,7 +18,6 @@ int vrrp_daemon_open_marker(uint8_t family);
 /* Returns the number of VRRP sockets without a marker. `table` is /proc/net/raw or raw6. */
 unsigned vrrp_daemon_count_sockets(FILE *table, uint8_t family);
 
-/* Returns 1 if a VRRP daemon runs in this network namespace, 0 if none does, or -errno. */
-int vrrp_daemon_is_running(void);
-/* The same, but reads /proc below the directory `root`. */
-int vrrp_daemon_is_running_below(const char *root);
+/* Returns 1 if a VRRP daemon runs in this network namespace, 0 if none does, or -errno. `root` is
+ * "", or a test's directory that contains proc. */
+int vrrp_daemon_is_running(const char *root);

@@ -93,12 +93,6 @@ void frame_arp_reply(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vi
     memcpy(ret->bytes + AT_ARP_TARGET_MAC, mac, FRAME_MAC_BYTES);
 }
 
-void frame_arp_probe(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vip[static 4],
-                     struct frame *ret)
-{
-    arp_start(ret, mac, vip, ARP_REQUEST);
-}
-
 void frame_link(const struct frame_link *link, struct frame *ret)
 {
     /* Linux logs an ordinary request for 0.0.0.0 as a martian. */
@@ -193,48 +187,34 @@ void frame_advertisement(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_
     ip_finish(ret);
 }
 
-/* Begins a solicitation to `destination`, or to the target's solicited-node group if that is NULL.
- * The group ends in the address's last three bytes [RFC 4291 2.7.1]. */
-static void solicitation_start(struct frame *frame, const uint8_t *mac, const uint8_t *target,
-                               const uint8_t *destination)
+static void build_solicitation(const struct frame_request *request, struct frame *ret)
 {
-    uint8_t group[16] = {0xff, 0x02, [11] = 0x01, [12] = 0xff};
+    const uint8_t *target = request->target->bytes;
+    /* The solicited-node group ends in the address's last three bytes [RFC 4291 2.7.1]. */
+    const uint8_t group[16] = {0xff, 0x02, [11] = 0x01, 0xff, target[13], target[14], target[15]};
 
-    memcpy(group + 13, target + 13, 3);
-    ip_start(frame, mac, destination != NULL ? destination : group);
-    frame->bytes[AT_ICMP] = ND_NEIGHBOR_SOLICIT;
-    memcpy(frame->bytes + AT_ICMP_TARGET, target, 16);
-}
+    if (request->sender == NULL) {
+        ip_start(ret, request->mac, group);
+    } else {
+        const uint8_t *usual = request->to != NULL ? target : group;
 
-void frame_solicitation(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vip[static 16],
-                        struct frame *ret)
-{
-    solicitation_start(ret, mac, vip, NULL);
+        ip_start(ret, request->mac, request->is_for_all_nodes ? all_nodes : usual);
+        memcpy(ret->bytes + AT_IP_SOURCE, request->sender->bytes, 16);
+        put_mac_option(ret, ND_OPT_SOURCE_LINKADDR, request->mac);
+    }
+    ret->bytes[AT_ICMP] = ND_NEIGHBOR_SOLICIT;
+    memcpy(ret->bytes + AT_ICMP_TARGET, target, 16);
     ip_finish(ret);
-}
-
-void frame_probe(const uint8_t mac[static FRAME_MAC_BYTES], const struct conf_address *address,
-                 struct frame *ret)
-{
-    if (address->family == AF_INET)
-        frame_arp_probe(mac, address->bytes, ret);
-    else
-        frame_solicitation(mac, address->bytes, ret);
 }
 
 void frame_request(const struct frame_request *request, struct frame *ret)
 {
     if (request->target->family == AF_INET) {
         arp_start(ret, request->mac, request->target->bytes, ARP_REQUEST);
-        memcpy(ret->bytes + AT_ARP_SENDER, request->sender->bytes, 4);
+        if (request->sender != NULL)
+            memcpy(ret->bytes + AT_ARP_SENDER, request->sender->bytes, 4);
     } else {
-        const uint8_t *usual = request->to != NULL ? request->target->bytes : NULL;
-
-        solicitation_start(ret, request->mac, request->target->bytes,
-                           request->is_for_all_nodes ? all_nodes : usual);
-        memcpy(ret->bytes + AT_IP_SOURCE, request->sender->bytes, 16);
-        put_mac_option(ret, ND_OPT_SOURCE_LINKADDR, request->mac);
-        ip_finish(ret);
+        build_solicitation(request, ret);
     }
     if (request->to != NULL)
         frame_set_destination(ret, request->to);

@@ -76,18 +76,6 @@ const struct conf_address *sender_choose(const struct sender *sender, enum sende
     return purpose == SENDER_FOR_HOST ? near : NULL;
 }
 
-/* Builds the request, or the anonymous form if it has no sender. */
-static void build_frame(const struct frame_request *request, struct frame *ret)
-{
-    if (request->sender != NULL) {
-        frame_request(request, ret);
-        return;
-    }
-    frame_probe(request->mac, request->target, ret);
-    if (request->to != NULL)
-        frame_set_destination(ret, request->to);
-}
-
 unsigned sender_build(const struct sender *sender, struct sender_probe probe, struct frame *ret)
 {
     const struct frame_request request = {.mac = sender->mac,
@@ -98,7 +86,7 @@ unsigned sender_build(const struct sender *sender, struct sender_probe probe, st
 
     if (request.sender == NULL && probe.target->family == AF_INET6)
         return 0; /* a router that is booting would lose its address [RFC 4862 5.4.3] */
-    build_frame(&request, ret);
+    frame_request(&request, ret);
     return 1;
 }
 
@@ -118,10 +106,10 @@ static struct sender_frames build_frames(struct frame_request request, struct fo
     struct sender_frames ret = {.has_ordinary = forms.first != NULL || forms.second != NULL};
 
     request.sender = forms.first;
-    build_frame(&request, &ret.frames[ret.count++]);
+    frame_request(&request, &ret.frames[ret.count++]);
     request.sender = forms.second;
     if (forms.second != forms.first)
-        build_frame(&request, &ret.frames[ret.count++]);
+        frame_request(&request, &ret.frames[ret.count++]);
     return ret;
 }
 

@@ -17,6 +17,15 @@ static const uint8_t mac[6] = {0x02, 0x00, 0x5e, 0x00, 0x10, 0x01};
 static const uint8_t vip4[4] = {192, 168, 4, 3};
 static const uint8_t vip6[16] = {0x20, 0x01, 0x0d, 0xb8, [13] = 0x04, [15] = 0x03};
 
+static void build_probe(const uint8_t *from, uint8_t family, const uint8_t *bytes,
+                        struct frame *ret)
+{
+    struct conf_address target = {.family = family};
+
+    memcpy(target.bytes, bytes, family == AF_INET ? 4 : 16);
+    frame_request(&(struct frame_request){.mac = from, .target = &target}, ret);
+}
+
 static void assert_bytes(const struct frame *frame, const char *expected)
 {
     char text[3 * FRAME_BYTES_MAX + 1] = "";
@@ -52,7 +61,7 @@ static void test_an_arp_probe_claims_nothing(void **state)
     struct frame frame;
 
     (void)state;
-    frame_arp_probe(mac, vip4, &frame);
+    build_probe(mac, AF_INET, vip4, &frame);
     assert_bytes(&frame, "ff ff ff ff ff ff 02 00 5e 00 10 01 08 06 00 01 08 00 06 04 00 01 "
                          "02 00 5e 00 10 01 00 00 00 00 00 00 00 00 00 00 c0 a8 04 03");
 }
@@ -90,7 +99,7 @@ static void test_a_solicitation_goes_to_the_group_of_the_address(void **state)
     struct frame frame;
 
     (void)state;
-    frame_solicitation(mac, vip6, &frame);
+    build_probe(mac, AF_INET6, vip6, &frame);
     assert_bytes(&frame, "33 33 ff 04 00 03 02 00 5e 00 10 01 86 dd 60 00 00 00 00 18 3a ff "
                          "00 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00 "
                          "ff 02 00 00 00 00 00 00 00 00 00 01 ff 04 00 03 "
@@ -211,7 +220,7 @@ static void test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip(void **
 
     (void)unused;
     frame_link(&sent, &frame);
-    frame_arp_probe(sent.mac, sent.target, &probe);
+    build_probe(sent.mac, AF_INET, sent.target, &probe);
     assert_memory_equal(frame.bytes, probe.bytes, probe.length);
     assert_memory_equal(frame.bytes + probe.length, padding, sizeof(padding));
     assert_true(frame_parse_link(frame.bytes, frame.length, &got));

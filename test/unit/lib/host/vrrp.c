@@ -114,7 +114,9 @@ static void test_arp_answers_name_a_mac_and_our_own_probe_names_nobody(void **st
     struct frame_binding found;
     (void)state;
 
-    frame_arp_probe(mac, wanted, &frame);
+    struct conf_address target = {.family = AF_INET};
+    memcpy(target.bytes, wanted, sizeof(wanted));
+    frame_request(&(struct frame_request){.mac = mac, .target = &target}, &frame);
     assert_memory_equal(frame.bytes + 38, wanted, sizeof(wanted));
     assert_true(frame_parse(frame.bytes, frame.length, &found));
     assert_memory_equal(found.address.bytes, nobody, sizeof(nobody));

@@ -25,31 +25,20 @@ void frame_arp_request(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t 
 void frame_arp_reply(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vip[static 4],
                      struct frame *ret);
 
-/* Builds an ARP probe. Its sender address is zero, so it updates no ARP cache [RFC 5227 2.1.1]. */
-void frame_arp_probe(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vip[static 4],
-                     struct frame *ret);
-
 /* Builds an unsolicited neighbour advertisement to all nodes, with the override flag. Set `router`
  * if the interface forwards packets [RFC 4861 4.4, 7.2.6]. */
 void frame_advertisement(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vip[static 16],
                          bool router, struct frame *ret);
 
-/* Builds a neighbour solicitation from the unspecified address, as duplicate address detection
- * does. The owner replies to all nodes [RFC 4862 5.4.2]. */
-void frame_solicitation(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_t vip[static 16],
-                        struct frame *ret);
-
-/* Builds an ARP probe or a solicitation, depending on the family of `address`. */
-void frame_probe(const uint8_t mac[static FRAME_MAC_BYTES], const struct conf_address *address,
-                 struct frame *ret);
-
-/* An ordinary ARP request or neighbour solicitation, as the kernel sends it. */
+/* An ARP request or neighbour solicitation, as the kernel sends it. Without a sender, it is an ARP
+ * probe, which updates no ARP cache [RFC 5227 2.1.1], or a solicitation for duplicate address
+ * detection, to which the owner replies to all nodes [RFC 4862 5.4.2]. */
 struct frame_request {
     const uint8_t *mac;
-    const struct conf_address *sender;
+    const struct conf_address *sender; /* may be NULL */
     const struct conf_address *target;
     const uint8_t *to;     /* the target's MAC address, or NULL to ask all hosts */
-    bool is_for_all_nodes; /* IPv6: the IP destination is ff02::1 */
+    bool is_for_all_nodes; /* IPv6 with a sender: the IP destination is ff02::1 */
 };
 
 void frame_request(const struct frame_request *request, struct frame *ret);

@@ -55,7 +55,8 @@
 #include "base/fetch.h"
 #include "checks/checks.h"
 #include "pools/pools.h"
-#include "programs/programs.h"
+#include "programs/hook.h"
+#include "programs/unit_watch.h"
 
 #include "common/array.h"
 #include "ipc/alive.h"
@@ -82,7 +83,9 @@ struct checker {
     struct watchers watchers;
     struct tasks tasks;
     struct pools pools;
-    struct programs programs;
+    struct hook hook;
+    struct services services;
+    struct unit_watch unit_watch;
     struct ipc_held stale_held; /* the keeper's last message to the previous checker */
     bool engine_done;           /* the engine has exited, and all its events have been handled */
     bool keeper_done;           /* the keeper has exited, so no more VIPs are added or removed */
@@ -96,27 +99,12 @@ struct checker {
     int exit_code;
 };
 
-static void on_hook_result(void *arg, const struct ipc_hook_result *result)
-{
-    const struct checker *checker = arg;
-
-    (void)ipc_send(checker->descriptors.engine, result);
-}
-
-static void on_notify_result(void *arg, const struct ipc_notify_result *result)
-{
-    const struct checker *checker = arg;
-
-    (void)ipc_send(checker->descriptors.engine, result);
-}
-
 /* Stops the loop once the engine has exited and the services of the released VIPs are stopped. */
 static void exit_when_done(void *arg)
 {
     struct checker *checker = arg;
 
-    if (checker->engine_done &&
-        services_are_done(&checker->programs.services, checker->keeper_done))
+    if (checker->engine_done && services_are_done(&checker->services, checker->keeper_done))
         uv_stop(&checker->loop);
 }
 
@@ -125,10 +113,10 @@ static void exit_when_done(void *arg)
 static void report_stops(const struct checker *checker)
 {
     struct ipc_stops stops = {.type = IPC_CHECKER_STOPS,
-                              .serial = checker->programs.services.held.serial,
-                              .pending = services_pending(&checker->programs.services)};
+                              .serial = checker->services.held.serial,
+                              .pending = services_pending(&checker->services)};
 
-    services_list_started(&checker->programs.services, stops.started);
+    services_list_started(&checker->services, stops.started);
     (void)ipc_send(checker->descriptors.keeper, &stops);
 }
 
@@ -141,13 +129,9 @@ static void exit_with_error(struct checker *checker)
 /* Follows a change of the held VIPs, of their units, or of the configuration. */
 static void follow_services(struct checker *checker)
 {
-    const struct services *services = &checker->programs.services;
-    const struct holding holding = {services_held(services), services_starting(services),
-                                    services_failed(services)};
-
     report_stops(checker);
-    unit_watch_update(&checker->programs.unit_watch);
-    if (tasks_follow(&checker->tasks, checker->setup, holding) < 0) {
+    unit_watch_update(&checker->unit_watch);
+    if (tasks_follow(&checker->tasks, checker->setup, services_holding(&checker->services)) < 0) {
         log_error("the checker cannot start a check: out of memory");
         exit_with_error(checker);
     }
@@ -169,9 +153,9 @@ static bool on_engine_message(void *arg)
     else if (call->event == IPC_EVENT_RECHECK)
         tasks_run_now(&checker->tasks, call->check);
     else
-        hook_call(&checker->programs.hook, call);
-    checker->tasks.hook_runs = hook_state(&checker->programs.hook) == HOOK_RUNS;
-    channel_pause(&checker->engine, hook_state(&checker->programs.hook) != HOOK_IDLE);
+        hook_call(&checker->hook, call);
+    checker->tasks.hook_runs = hook_state(&checker->hook) == HOOK_RUNS;
+    channel_pause(&checker->engine, hook_state(&checker->hook) != HOOK_IDLE);
     return true;
 }
 
@@ -191,7 +175,7 @@ static void on_engine_end(void *arg, int error)
 static void pause_while_hook_runs(void *arg)
 {
     struct checker *checker = arg;
-    const enum hook_state state = hook_state(&checker->programs.hook);
+    const enum hook_state state = hook_state(&checker->hook);
 
     checker->tasks.hook_runs = state == HOOK_RUNS;
     if (checker->engine_done)
@@ -214,12 +198,12 @@ static void apply_setup(struct checker *checker, int fd)
         error = tasks_configure(&checker->tasks, setup);
         error = error != 0 ? error : pools_configure(&checker->pools, setup);
         checker->setup = setup;
-        services_apply(&checker->programs.services, setup);
+        services_apply(&checker->services, setup);
         follow_services(checker);
-        checker->programs.hook.conf = &setup->conf;
-        checker->programs.hook.generation = setup->generation;
-        checker->programs.hook.is_in_container = (setup->deployment & IPC_IN_CONTAINER) != 0;
-        checker->programs.hook.node = setup->conf.nodes[setup->self].name;
+        checker->hook.conf = &setup->conf;
+        checker->hook.generation = setup->generation;
+        checker->hook.is_in_container = (setup->deployment & IPC_IN_CONTAINER) != 0;
+        checker->hook.node = setup->conf.nodes[setup->self].name;
         log_set_level(setup->verbose ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
         free(former);
     } else {
@@ -237,7 +221,7 @@ static bool on_held_vips(void *arg)
 {
     struct checker *checker = arg;
 
-    services_set_held(&checker->programs.services, &checker->held);
+    services_set_held(&checker->services, &checker->held);
     return true;
 }
 
@@ -247,15 +231,15 @@ static void on_keeper_end(void *arg, int error)
 
     (void)error;
     checker->keeper_done = true;
-    if (checker->programs.services.held.serial == 0) /* the keeper has exited without replying */
-        services_set_held(&checker->programs.services, &checker->stale_held);
+    if (checker->services.held.serial == 0) /* the keeper has exited without replying */
+        services_set_held(&checker->services, &checker->stale_held);
 }
 
 static void update_services(void *arg)
 {
     struct checker *checker = arg;
 
-    services_apply(&checker->programs.services, checker->setup);
+    services_apply(&checker->services, checker->setup);
     on_service_idle(checker);
 }
 
@@ -355,18 +339,17 @@ static int open_all(struct checker *checker)
                                     .fetcher = checker->fetcher,
                                     .engine = checker->descriptors.engine,
                                     .gateway = checker->descriptors.gateway};
-    checker->programs.hook = (struct hook){.loop = loop,
-                                           .changed = pause_while_hook_runs,
-                                           .ended = on_hook_result,
-                                           .notified = on_notify_result,
-                                           .arg = checker};
-    hook_open(&checker->programs.hook);
-    checker->programs.services = (struct services){.loop = loop,
-                                                   .engine = checker->descriptors.engine,
-                                                   .idle = on_service_idle,
-                                                   .arg = checker};
-    services_open(&checker->programs.services);
-    unit_watch_open(&checker->programs.unit_watch, &checker->programs.services);
+    checker->hook = (struct hook){.loop = loop,
+                                  .engine = checker->descriptors.engine,
+                                  .changed = pause_while_hook_runs,
+                                  .arg = checker};
+    hook_open(&checker->hook);
+    checker->services = (struct services){.loop = loop,
+                                          .engine = checker->descriptors.engine,
+                                          .idle = on_service_idle,
+                                          .arg = checker};
+    services_open(&checker->services);
+    unit_watch_open(&checker->unit_watch, &checker->services);
     (void)uv_timer_init(loop, &checker->alive);
     checker->alive.data = checker;
     return uv_timer_start(&checker->alive, on_watchdog_timer, 0, (uint64_t)IPC_ALIVE_S * 1000);
@@ -376,9 +359,9 @@ static void close_all(struct checker *checker)
 {
     tasks_end(&checker->tasks);
     pools_close(&checker->pools);
-    hook_close(&checker->programs.hook);
-    unit_watch_close(&checker->programs.unit_watch);
-    services_close(&checker->programs.services);
+    hook_close(&checker->hook);
+    unit_watch_close(&checker->unit_watch);
+    services_close(&checker->services);
     fetcher_close(checker->fetcher);
     channel_close(&checker->engine);
     channel_close(&checker->parent);

@@ -201,7 +201,7 @@ static void report_result(const struct hook *hook, enum ipc_hook_end end, const 
     result.found = (uint16_t)parse_found_prefix(&line);
     ipc_text_set(result.vip, sizeof(result.vip), hook->vip);
     ipc_text_set(result.detail, sizeof(result.detail), line);
-    hook->ended(hook->arg, &result);
+    (void)ipc_send(hook->engine, &result);
 }
 
 static enum ipc_notify_end classify_notify(const struct hook_notify *notify, enum ipc_hook_end end)
@@ -219,7 +219,7 @@ static void report_notify(struct hook *hook, enum ipc_hook_end end, const char *
 
     result->end = (uint16_t)classify_notify(&hook->notify, end);
     ipc_text_set(result->detail, sizeof(result->detail), line);
-    hook->notified(hook->arg, result);
+    (void)ipc_send(hook->engine, result);
 }
 
 static enum ipc_hook_end classify_exit(const struct hook *hook, int code)

@@ -29,6 +29,7 @@ struct hook_notify {
 
 struct hook {
     uv_loop_t *loop;
+    int engine;              /* socket to the engine */
     const struct conf *conf; /* a change takes effect with the next call */
     const char *node;        /* this node's name */
     uint32_t generation;     /* of `conf` */
@@ -43,12 +44,10 @@ struct hook {
     bool is_overdue;            /* the current call has run past its timeout */
     unsigned lingering;         /* killed programs that have not exited yet */
     void (*changed)(void *arg); /* called when hook_state() changes outside hook_call() */
-    void (*ended)(void *arg, const struct ipc_hook_result *result);
-    void (*notified)(void *arg, const struct ipc_notify_result *result);
     void *arg;
 };
 
-/* The caller sets loop, the callbacks and arg first, and conf, node and generation before
+/* The caller sets loop, engine, changed and arg first, and conf, node and generation before
  * hook_call(). */
 void hook_open(struct hook *hook);
 /* Kills the current call. `hook` must stay valid until the loop has run once more. */

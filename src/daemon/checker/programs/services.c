@@ -356,24 +356,15 @@ static uint32_t find_vips(const struct services *services,
     return ret;
 }
 
-uint32_t services_held(const struct services *services)
+struct holding services_holding(const struct services *services)
 {
     const struct conf *conf = &services->setup->conf;
-    uint32_t ret = 0;
+    struct holding ret = {.starting = find_vips(services, is_starting),
+                          .failed = find_vips(services, has_failed_to_start)};
 
     EACH_BIT (vip, conf_vips(conf))
-        ret |= is_held(services, conf->vips[vip].name) ? UINT32_C(1) << vip : 0;
+        ret.held |= is_held(services, conf->vips[vip].name) ? UINT32_C(1) << vip : 0;
     return ret;
-}
-
-uint32_t services_starting(const struct services *services)
-{
-    return find_vips(services, is_starting);
-}
-
-uint32_t services_failed(const struct services *services)
-{
-    return find_vips(services, has_failed_to_start);
 }
 
 /* Hashes the VIP's list of units. Their order matters, as it does to systemctl. */

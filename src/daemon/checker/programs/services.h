@@ -10,6 +10,7 @@
  */
 #pragma once
 
+#include "checks/checks.h"
 #include "programs/unit_state.h"
 
 #include "ipc/checker.h"
@@ -72,11 +73,8 @@ bool services_has_started(const struct service *service);
 /* Fills in ipc_stops.started. */
 void services_list_started(const struct services *services, uint32_t ret[static VIPS_MAX]);
 
-/* These return a bit for each VIP that is on this host, whose units are starting, and whose units
- * have failed to start. */
-uint32_t services_held(const struct services *services);
-uint32_t services_starting(const struct services *services);
-uint32_t services_failed(const struct services *services);
+/* Returns the state of the VIPs that holder_only checks follow. */
+struct holding services_holding(const struct services *services);
 
 /* Returns a bit for each released VIP whose next holder must still wait, because one of its units
  * is stopping or could not be stopped. */

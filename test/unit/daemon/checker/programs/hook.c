@@ -3,12 +3,15 @@
 #include "programs/hook.h"
 #include "base/spawn.h"
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -19,7 +22,8 @@ struct fixture {
     struct conf conf;
     struct hook hook;
     unsigned changes;
-    unsigned results;          /* that the engine would get */
+    int engine;                /* its end of the socket */
+    unsigned results;          /* of the hook, that the engine has received */
     enum hook_state states[8]; /* after each change */
 };
 
@@ -31,19 +35,22 @@ static void on_changed(void *arg)
     fixture->states[fixture->changes++] = hook_state(&fixture->hook);
 }
 
-static void on_result(void *arg, const struct ipc_hook_result *result)
+static unsigned count_results(struct fixture *fixture)
 {
-    struct fixture *fixture = arg;
+    union ipc_checker_report report;
+    int type;
 
-    assert_string_equal(result->vip, "web");
-    fixture->results++;
-}
-
-static void on_notified(void *arg, const struct ipc_notify_result *result)
-{
-    (void)arg;
-    assert_int_equal(result->end, IPC_NOTIFY_RAN);
-    assert_true(ipc_is_valid(IPC_CHECKER_TO_ENGINE, result, sizeof(*result)));
+    while ((type = ipc_receive(fixture->engine, IPC_CHECKER_TO_ENGINE, &report, sizeof(report))) !=
+           -EAGAIN) {
+        if (type == IPC_CHECKER_HOOK_RESULT) {
+            assert_string_equal(report.hook.vip, "web");
+            fixture->results++;
+        } else {
+            assert_int_equal(type, IPC_CHECKER_NOTIFY_RESULT);
+            assert_int_equal(report.notify.end, IPC_NOTIFY_RAN);
+        }
+    }
+    return fixture->results;
 }
 
 static void add_word(struct conf *conf, const char *word)
@@ -57,6 +64,7 @@ static void add_word(struct conf *conf, const char *word)
 static struct fixture *begin(uint64_t timeout_ms)
 {
     struct fixture *fixture = calloc(1, sizeof(*fixture));
+    int ends[2];
 
     assert_non_null(fixture);
     log_open("hook", LOG_LEVEL_ERROR);
@@ -66,8 +74,9 @@ static struct fixture *begin(uint64_t timeout_ms)
     fixture->hook.conf = &fixture->conf;
     fixture->hook.node = "n1";
     fixture->hook.changed = on_changed;
-    fixture->hook.ended = on_result;
-    fixture->hook.notified = on_notified;
+    assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
+    fixture->hook.engine = ends[0];
+    fixture->engine = ends[1];
     fixture->hook.arg = fixture;
     hook_open(&fixture->hook);
     return fixture;
@@ -88,6 +97,8 @@ static void end(struct fixture *fixture)
     hook_close(&fixture->hook);
     (void)uv_run(&fixture->loop, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&fixture->loop), 0);
+    (void)close(fixture->hook.engine);
+    (void)close(fixture->engine);
     free(fixture);
 }
 
@@ -147,12 +158,12 @@ static void test_the_end_of_a_notify_script_is_not_reported_as_a_hook_result(voi
     conf->notifies[0] = (struct conf_notify){.exec = conf->hook, .when = CONF_NOTIFY_MASTER};
     hook_call(&fixture->hook, &holding);
     (void)uv_run(&fixture->loop, UV_RUN_DEFAULT);
-    assert_int_equal(fixture->results, 1);
+    assert_int_equal(count_results(fixture), 1);
     hook_call(&fixture->hook, &notify);
     assert_int_equal(hook_state(&fixture->hook), HOOK_RUNS);
     (void)uv_run(&fixture->loop, UV_RUN_DEFAULT);
     assert_int_equal(fixture->changes, 2);
-    assert_int_equal(fixture->results, 1);
+    assert_int_equal(count_results(fixture), 1);
     end(fixture);
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The exec check passes if a program exits with 0. Its first line of output is shown with the
  * result. */
-#include "base/spawn.h"
 #include "checks/task.h"
 
 #include "script/ping.h"
@@ -98,21 +97,14 @@ static void diagnose_exit(struct task *task, int code, const char *line)
 {
     struct exec_check *state = task->state;
     struct failed_run run = {.line = line};
-    const struct spawn_plan plan = {.work = search_for_ping,
-                                    .work_arg = &run,
-                                    .lingering = &task->lingering,
-                                    .ended = on_searched,
-                                    .arg = task};
-    struct spawn *spawn = NULL;
+    struct spawn_plan plan = {.work = search_for_ping, .work_arg = &run, .ended = on_searched};
 
     state->exit_code = code;
     ipc_text_set(state->line, sizeof(state->line), line);
     (void)spawn_arguments(task->conf, &task->check->target, run.arguments);
     if (state->is_ping_ruled_out || is_delegated(task) || task->is_overdue ||
-        spawn_start(task->loop, &plan, &spawn) < 0)
+        task_spawn(task, &plan) < 0)
         report_exit(task, false);
-    else
-        task->run = spawn;
 }
 
 static void forget_search(struct task *task)
@@ -157,9 +149,7 @@ static void start(struct task *task)
     char node[NAME_TEXT];
     char check[NAME_TEXT];
     const char *const environment[] = {search_path, node, check, NULL};
-    struct spawn_plan plan = {
-        .environment = environment, .lingering = &task->lingering, .ended = on_ended, .arg = task};
-    struct spawn *spawn = NULL;
+    struct spawn_plan plan = {.environment = environment, .ended = on_ended};
 
     if (task->lingering >= SPAWN_LINGERING_MAX) {
         task_done(
@@ -172,19 +162,12 @@ static void start(struct task *task)
     delegate_prepare(&request, &plan);
     (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", task->node);
     (void)snprintf(check, sizeof(check), "VIPGOSSIP_CHECK=%s", task->check->name);
-    const int error = spawn_start(task->loop, &plan, &spawn);
-    if (error == 0)
-        task->run = spawn;
-    else
+    const int error = task_spawn(task, &plan);
+    if (error != 0)
         task_done(task, IPC_OUTCOME_ERROR, "cannot run the command: %s", strerror(-error));
-}
-
-static void stop(struct task *task)
-{
-    spawn_kill(task->run);
 }
 
 const struct task_kind check_exec = {.state_size = sizeof(struct exec_check),
                                      .configure = forget_search,
                                      .start = start,
-                                     .stop = stop};
+                                     .stop = task_kill};

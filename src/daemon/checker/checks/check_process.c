@@ -7,7 +7,6 @@
  * The lookup runs in a child, because reading a disk or the /proc entry of a hung process may
  * block. The child is forked from a threaded program, so it calls only async-signal-safe functions.
  */
-#include "base/spawn.h"
 #include "checks/task.h"
 
 #include "host/proc.h"
@@ -178,12 +177,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 static void start(struct task *task)
 {
     const char *target = task_target(task);
-    const struct spawn_plan plan = {.work = find_process,
-                                    .work_arg = target,
-                                    .lingering = &task->lingering,
-                                    .ended = on_ended,
-                                    .arg = task};
-    struct spawn *spawn = NULL;
+    struct spawn_plan plan = {.work = find_process, .work_arg = target, .ended = on_ended};
 
     if (task->lingering >= SPAWN_LINGERING_MAX) {
         task_done(task, IPC_OUTCOME_FAILED,
@@ -194,17 +188,10 @@ static void start(struct task *task)
     task_set_timeout_result(task, IPC_OUTCOME_FAILED, "%s: lookup timed out after %" PRIu64 " ms%s",
                             target, task_timeout_ms(task),
                             target[0] == '/' ? "; the disk may be unresponsive" : "");
-    const int error = spawn_start(task->loop, &plan, &spawn);
-    if (error == 0)
-        task->run = spawn;
-    else
+    const int error = task_spawn(task, &plan);
+    if (error != 0)
         task_done(task, IPC_OUTCOME_FAILED, "cannot start the process lookup: %s",
                   strerror(-error));
 }
 
-static void stop(struct task *task)
-{
-    spawn_kill(task->run);
-}
-
-const struct task_kind check_process = {.start = start, .stop = stop};
+const struct task_kind check_process = {.start = start, .stop = task_kill};

@@ -159,6 +159,22 @@ static void on_due(uv_timer_t *timer)
     task->kind->start(task);
 }
 
+int task_spawn(struct task *task, struct spawn_plan *plan)
+{
+    struct spawn *spawn = NULL;
+
+    plan->lingering = &task->lingering;
+    plan->arg = task;
+    const int error = spawn_start(task->loop, plan, &spawn);
+    task->run = spawn;
+    return error;
+}
+
+void task_kill(struct task *task)
+{
+    spawn_kill(task->run);
+}
+
 struct task *task_new(uv_loop_t *loop, const struct task_kind *kind)
 {
     struct task *task = calloc(1, sizeof(*task) + kind->state_size);

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include "base/spawn.h"
 #include "checks/checks.h"
 
 #include <stdbool.h>
@@ -68,6 +69,10 @@ uint64_t task_timeout_ms(const struct task *task);
 void task_follow(struct task *task, struct holding holding);
 bool task_is_in_start_period(const struct task *task);
 
+/* Starts the program of the current run, whose `ended` gets the task. Returns 0 or -errno. */
+int task_spawn(struct task *task, struct spawn_plan *plan);
+/* The `stop` function of a check that calls task_spawn(). */
+void task_kill(struct task *task);
 /* Starts a run now, unless one is in progress. */
 void task_run_now(struct task *task);
 /* Starts the next run in `wait_ns`, unless it is due sooner. Call it after task_done(). */

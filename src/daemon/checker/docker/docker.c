@@ -137,3 +137,11 @@ bool docker_string_is(const json_t *object, const char *key, const char *text)
 {
     return strcmp(docker_string(object, key), text) == 0;
 }
+
+bool docker_is_word(const char *text, size_t size)
+{
+    const size_t length =
+        strspn(text, "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-");
+
+    return length > 0 && length < size && text[length] == '\0';
+}

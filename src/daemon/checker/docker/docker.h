@@ -47,3 +47,5 @@ bool docker_socket_is_deleted(const struct docker *docker);
 /* Returns the string under `key`, or "" if there is none. */
 const char *docker_string(const json_t *object, const char *key);
 bool docker_string_is(const json_t *object, const char *key, const char *text);
+/* Returns true for an ID or a name that fits into `size` bytes, and is safe in a URL. */
+bool docker_is_word(const char *text, size_t size);

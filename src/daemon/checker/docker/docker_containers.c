@@ -71,23 +71,14 @@ static bool is_global_task(const json_t *item)
            slot[1 + strlen(node)] == '.';
 }
 
-/* IDs are validated because they become part of a URL. */
-static bool is_id(const char *text)
-{
-    const size_t length =
-        strspn(text, "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-");
-
-    return length > 0 && length < CONTAINER_ID_SIZE && text[length] == '\0';
-}
-
 /* Returns the ID of the container's image, or "". */
 static const char *image_of(const struct container *container)
 {
     const char *id = docker_string(container->facts[CONTAINER_ENTRY], "ImageID");
 
     if (strncmp(id, "sha256:", 7) == 0)
-        return is_id(id + 7) ? id : "";
-    return is_id(id) ? id : "";
+        return docker_is_word(id + 7, CONTAINER_ID_SIZE) ? id : "";
+    return docker_is_word(id, CONTAINER_ID_SIZE) ? id : "";
 }
 
 static json_t *networks_in(const json_t *item)
@@ -114,7 +105,9 @@ static struct container *add_container(struct containers *containers, const char
                                        uint64_t now_ns)
 {
     struct container *container =
-        is_id(id) && containers->count < CONTAINERS_MAX ? malloc(sizeof(*container)) : NULL;
+        docker_is_word(id, CONTAINER_ID_SIZE) && containers->count < CONTAINERS_MAX
+            ? malloc(sizeof(*container))
+            : NULL;
 
     if (container == NULL)
         return NULL;

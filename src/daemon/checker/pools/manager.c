@@ -46,15 +46,6 @@ static void request_tasks(struct manager *manager)
     request(manager, path, on_tasks);
 }
 
-/* Names are validated because they become part of a URL. */
-static bool is_service_name(const char *text)
-{
-    const size_t length =
-        strspn(text, "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_-");
-
-    return length > 0 && text[length] == '\0';
-}
-
 static void on_services(void *arg, const struct fetch_reply *reply)
 {
     struct manager *manager = arg;
@@ -67,7 +58,8 @@ static void on_services(void *arg, const struct fetch_reply *reply)
     EACH_BIT (vip, manager->vips) {
         const struct outage *outage = &manager->outages[vip];
 
-        if (outage->order.owner.id == 0 && is_service_name(outage->expected))
+        if (outage->order.owner.id == 0 &&
+            docker_is_word(outage->expected, sizeof(outage->expected)))
             manager->unexplained |= 1U << vip;
     }
     request_tasks(manager);

@@ -9,6 +9,7 @@
 #include "base/shell.h"
 #include "base/value.h"
 
+#include "common/bits.h"
 #include "script/executed.h"
 #include "shared/invocation.h"
 #include "text/textfile.h"
@@ -317,9 +318,8 @@ static const char *find_inline_code(const char *const *words)
 static bool is_weight_enough(const struct conf *conf, const struct conf_check *check,
                              const int *leads)
 {
-    for (unsigned i = 0; i < conf->vip_count && check->weight != 0; i++)
-        if ((check->vips == 0 || (check->vips >> i & 1) != 0) &&
-            (!conf->vips[i].preempt || leads[i] + check->weight >= 0))
+    EACH_BIT (i, conf_check_vips(conf, check))
+        if (check->weight != 0 && (!conf->vips[i].preempt || leads[i] + check->weight >= 0))
             return false;
     return true;
 }

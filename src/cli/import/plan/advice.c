@@ -5,8 +5,6 @@
  */
 #include "plan/advice.h"
 
-#include "common/bits.h"
-
 #include <string.h>
 
 /* The advised delay outlasts the sleeps of a script by COPY_MS. */
@@ -118,8 +116,7 @@ static bool moves_every_vip(const struct plan *plan, uint32_t checked)
     uint32_t moved = 0;
 
     EACH_BIT (i, checked)
-        for (unsigned j = 0; j < plan->vip_count; j++)
-            moved |= (uint32_t)plan_move_together(&plan->vips[i], &plan->vips[j]) << j;
+        moved |= plan_find_companions(plan, &plan->vips[i]);
     return (unsigned)__builtin_popcount(moved) == plan->vip_count;
 }
 
@@ -236,10 +233,10 @@ static void note_slow(struct plan *plan, const struct plan_script *script, const
 /* From the variables, the daemon gets only its own default delay, and not keepalived's wait. */
 static void note_variables(struct plan *plan, const struct plan_vip *vip)
 {
-    for (unsigned node = 0; node < plan->node_count && plan_preempts(vip); node++) {
+    EACH_BIT (node, vip->candidates) {
         const struct instance *instance = vip->instances[node];
 
-        if (instance != NULL && instance->delay_includes_wait &&
+        if (plan_preempts(vip) && instance->delay_includes_wait &&
             instance->preempt_delay_ms < vip->preempt_delay_ms)
             note_add(plan->notes, REVIEW_OF(NULL),
                      "If you use the variables instead of this file, set "

@@ -6,8 +6,6 @@
  */
 #include "plan/patience.h"
 
-#include "common/bits.h"
-
 #include <string.h>
 
 /* Returns the timers of the node's slowest instance among those that move with the VIP, because a
@@ -17,10 +15,8 @@ static struct timers find_slowest(const struct plan *plan, const struct plan_vip
 {
     struct timers ret = plan_timers(plan, node, vip->instances[node]);
 
-    for (const struct plan_vip *other = plan->vips; other < plan->vips + plan->vip_count; other++) {
-        if (!plan_move_together(vip, other) || other->instances[node] == NULL)
-            continue;
-        const struct timers own = plan_timers(plan, node, other->instances[node]);
+    EACH_BIT (i, plan_find_companions(plan, vip)) {
+        const struct timers own = plan_timers(plan, node, plan->vips[i].instances[node]);
         if (own.patience_ms > ret.patience_ms)
             ret = own;
     }
@@ -32,9 +28,7 @@ static struct timers find_timers(const struct plan *plan, const struct plan_vip 
 {
     struct timers ret = {.patience_ms = INT64_MAX};
 
-    for (unsigned node = 0; node < plan->node_count; node++) {
-        if (vip->instances[node] == NULL)
-            continue;
+    EACH_BIT (node, vip->candidates) {
         const struct timers own = find_slowest(plan, vip, node);
         if (own.patience_ms < ret.patience_ms)
             ret = own;

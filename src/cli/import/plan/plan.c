@@ -175,6 +175,14 @@ bool plan_vip_has(const struct plan_vip *vip, const char *address)
     return false;
 }
 
+int plan_find_node(const struct plan *plan, const char *address)
+{
+    for (unsigned i = 0; i < plan->node_count; i++)
+        if (value_is_among(plan->nodes[i].addresses, plan->nodes[i].address_count, address))
+            return (int)i;
+    return -1;
+}
+
 bool plan_has_node_in(const struct plan *plan, const struct value_address *address, unsigned prefix)
 {
     struct value_address own;
@@ -188,19 +196,22 @@ bool plan_has_node_in(const struct plan *plan, const struct value_address *addre
     return false;
 }
 
-bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b)
+uint32_t plan_find_companions(const struct plan *plan, const struct plan_vip *vip)
 {
-    return a == b || (a->group != NULL && b->group != NULL && strcmp(a->group, b->group) == 0 &&
-                      a->candidates == b->candidates);
+    uint32_t ret = UINT32_C(1) << (vip - plan->vips);
+
+    for (unsigned i = 0; i < plan->vip_count && vip->group != NULL; i++)
+        if (plan->vips[i].group != NULL && strcmp(plan->vips[i].group, vip->group) == 0 &&
+            plan->vips[i].candidates == vip->candidates)
+            ret |= UINT32_C(1) << i;
+    return ret;
 }
 
 static bool has_member(const struct sync_group *group, const char *name)
 {
-    for (const struct statement *one = group->members; one != NULL; one = one->next) {
-        for (unsigned i = 0; i < one->word_count; i++)
-            if (strcmp(one->words[i], name) == 0)
-                return true;
-    }
+    for (const struct statement *one = group->members; one != NULL; one = one->next)
+        if (value_is_among(one->words, one->word_count, name))
+            return true;
     return false;
 }
 

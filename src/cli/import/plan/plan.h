@@ -11,6 +11,7 @@
 #include "keepalived/model.h"
 #include "keepalived/timers.h"
 
+#include "common/bits.h"
 #include "conf/conf.h"
 
 #define HOSTS_MAX             64
@@ -41,7 +42,7 @@ struct plan_vip {
     const struct instance *instances[NODES_MAX]; /* per node; NULL: the node lacks this VIP */
     const char *devices[NODES_MAX];
     const char *macs[NODES_MAX]; /* "": the device's own MAC address */
-    uint64_t candidates;         /* bit per node that may hold it */
+    uint64_t candidates;         /* bit per node that has an instance */
     int priorities[NODES_MAX];
     int bonus[NODES_MAX];  /* added by keepalived's weights while every check passes */
     const char *group;     /* NULL: none */
@@ -162,12 +163,15 @@ const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,
 
 bool plan_vip_has(const struct plan_vip *vip, const char *address);
 
+/* Returns the index of the node with that address, or -1. */
+int plan_find_node(const struct plan *plan, const char *address);
+
 /* Returns true if a node has an address that shares its first `prefix` bits with `address`. */
 bool plan_has_node_in(const struct plan *plan, const struct value_address *address,
                       unsigned prefix);
 
-/* Returns true if both are the same VIP, or in the same group. */
-bool plan_move_together(const struct plan_vip *a, const struct plan_vip *b);
+/* Returns a bit for the VIP, and for each other one in its group. All have the same candidates. */
+uint32_t plan_find_companions(const struct plan *plan, const struct plan_vip *vip);
 
 /* Returns true if a returning node takes the VIP back. Call it after plan_priorities(). */
 bool plan_preempts(const struct plan_vip *vip);

@@ -474,10 +474,9 @@ static bool restrict_to_nodes(struct plan *plan, struct plan_check *check)
 {
     const char *pattern = "";
 
-    for (unsigned i = 0; i < plan->node_count; i++)
-        if ((check->nodes >> i & 1) != 0)
-            pattern = arena_format(plan->arena, "%s%s'%s'", pattern, pattern[0] != '\0' ? "|" : "",
-                                   plan->nodes[i].name);
+    EACH_BIT (i, check->nodes)
+        pattern = arena_format(plan->arena, "%s%s'%s'", pattern, pattern[0] != '\0' ? "|" : "",
+                               plan->nodes[i].name);
     return wrap_in_shell(
         plan, check,
         arena_format(plan->arena, "case $VIPGOSSIP_NODE in %s) exec \"$@\";; esac", pattern));
@@ -521,12 +520,10 @@ void plan_checks(struct plan *plan)
     for (unsigned vip = 0; vip < plan->vip_count; vip++) {
         struct collection all = {.plan = plan};
 
-        for (unsigned node = 0; node < plan->node_count; node++) {
+        EACH_BIT (node, plan->vips[vip].candidates) {
             const struct instance *instance = plan->vips[vip].instances[node];
             const struct track track = {.vip = vip, .node = node};
 
-            if (instance == NULL)
-                continue;
             track_primary(&all, track, instance);
             convert_track_blocks(&all, track, &instance->unit);
             const struct sync_group *group = plan_group_of(plan, node, instance);

@@ -22,9 +22,7 @@ static bool move_together(struct plan *plan, const struct plan_vip *a, const str
     bool on_some = false;
     bool on_all = a->candidates == b->candidates;
 
-    for (unsigned node = 0; node < plan->node_count; node++) {
-        if (a->instances[node] == NULL || b->instances[node] == NULL)
-            continue;
+    EACH_BIT (node, a->candidates & b->candidates) {
         const bool is_same = unit_of(plan, a, node) == unit_of(plan, b, node);
         on_some |= is_same;
         on_all &= is_same;
@@ -114,8 +112,8 @@ static struct timers timers_of(const struct plan *plan, const struct plan_vip *v
 {
     struct instance slowest = *vip->instances[node];
 
-    for (unsigned i = 0; i < plan->node_count; i++)
-        if (vip->instances[i] != NULL && vip->instances[i]->advert_ms > slowest.advert_ms)
+    EACH_BIT (i, vip->candidates)
+        if (vip->instances[i]->advert_ms > slowest.advert_ms)
             slowest.advert_ms = vip->instances[i]->advert_ms;
     return plan_timers(plan, node, &slowest);
 }
@@ -140,9 +138,7 @@ static struct delay delay_of(struct plan *plan, const struct plan_vip *vip, unsi
 {
     struct delay ret = {0, 0};
 
-    for (unsigned i = 0; i < plan->vip_count; i++) {
-        if (!plan_move_together(vip, &plan->vips[i]) || plan->vips[i].instances[node] == NULL)
-            continue;
+    EACH_BIT (i, plan_find_companions(plan, vip)) {
         const struct delay own = delay_of_instance(plan, &plan->vips[i], node);
         if (own.total_ms == DELAY_NEVER)
             return own;
@@ -155,18 +151,17 @@ static struct delay delay_of(struct plan *plan, const struct plan_vip *vip, unsi
 /* Returns true if the node's priority can exceed another node's; if not, it never preempts. */
 static bool can_outrank(const struct plan *plan, const struct plan_vip *vip, unsigned node)
 {
-    for (unsigned i = 0; i < plan->node_count; i++)
-        if (i != node && vip->instances[i] != NULL &&
-            range_of(plan, vip, node).high > range_of(plan, vip, i).low)
+    EACH_BIT (i, vip->candidates)
+        if (i != node && range_of(plan, vip, node).high > range_of(plan, vip, i).low)
             return true;
     return false;
 }
 
 /* Returns true if the node outranks another while all checks pass. */
-static bool is_preferred(const struct plan *plan, const struct plan_vip *vip, unsigned node)
+static bool is_preferred(const struct plan_vip *vip, unsigned node)
 {
-    for (unsigned i = 0; i < plan->node_count; i++)
-        if (vip->instances[i] != NULL && vip->priorities[node] > vip->priorities[i])
+    EACH_BIT (i, vip->candidates)
+        if (vip->priorities[node] > vip->priorities[i])
             return true;
     return false;
 }
@@ -182,11 +177,11 @@ static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
     bool is_first = true;
     bool differs = false;
 
-    for (unsigned node = 0; node < plan->node_count; node++) {
-        if (vip->instances[node] == NULL || !can_outrank(plan, vip, node))
+    EACH_BIT (node, vip->candidates) {
+        if (!can_outrank(plan, vip, node))
             continue;
         const struct delay own = delay_of(plan, vip, node);
-        int64_t *longest_ms = is_preferred(plan, vip, node) ? &preferred_ms : &other_ms;
+        int64_t *longest_ms = is_preferred(vip, node) ? &preferred_ms : &other_ms;
 
         *longest_ms = value_clamp(own.total_ms, *longest_ms, DELAY_MAX_MS);
         differs |= !is_first && own.configured_ms != configured_ms;
@@ -229,9 +224,11 @@ static bool are_ranked_alike(const struct plan *plan, const struct plan_vip *a,
 
 static void note_group(struct plan *plan, const struct plan_vip *vip)
 {
-    for (const struct plan_vip *other = plan->vips; other < vip; other++) {
-        for (unsigned node = 0; node < plan->node_count && plan_move_together(vip, other); node++)
-            if (vip->instances[node] != NULL && !are_ranked_alike(plan, vip, other, node))
+    EACH_BIT (i, plan_find_companions(plan, vip)) {
+        const struct plan_vip *other = &plan->vips[i];
+
+        EACH_BIT (node, vip->candidates)
+            if (other < vip && !are_ranked_alike(plan, vip, other, node))
                 note_add(plan->notes, REVIEW_OF(vip),
                          "%s and %s are in one sync group, with different priorities or weights. "
                          "In the result the lowest priority counts for the group.",
@@ -259,9 +256,8 @@ static int common_priority(const struct plan *plan, unsigned node)
 void plan_priorities(struct plan *plan)
 {
     for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
-        for (unsigned node = 0; node < plan->node_count; node++)
-            if (vip->instances[node] != NULL)
-                convert_priority(plan, vip, node);
+        EACH_BIT (node, vip->candidates)
+            convert_priority(plan, vip, node);
         convert_preemption(plan, vip);
         note_group(plan, vip);
     }

@@ -184,9 +184,7 @@ static void note_local_networks(struct plan *plan, const struct plan_vip *vip)
 void plan_networks(struct plan *plan)
 {
     for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
-        for (unsigned node = 0; node < plan->node_count; node++) {
-            if (vip->instances[node] == NULL)
-                continue;
+        EACH_BIT (node, vip->candidates) {
             plan_discovery(plan, vip, node);
             if (conf_is_routed(vip->devices[node]))
                 note_local_networks(plan, vip);

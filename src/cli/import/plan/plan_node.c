@@ -76,20 +76,11 @@ static bool is_alone_in_file(const struct plan *plan, const struct host *host)
     return true;
 }
 
-/* Returns the index of the node with that address, or -1. */
-static int node_of(const struct plan *plan, const char *address)
-{
-    for (unsigned i = 0; i < plan->node_count; i++)
-        if (value_is_among(plan->nodes[i].addresses, plan->nodes[i].address_count, address))
-            return (int)i;
-    return -1;
-}
-
 static void node_add_address(struct plan *plan, int node, const char *address)
 {
     struct plan_node *one = &plan->nodes[node];
 
-    if (node_of(plan, address) < 0 && one->address_count < CONF_PATHS_MAX)
+    if (plan_find_node(plan, address) < 0 && one->address_count < CONF_PATHS_MAX)
         one->addresses[one->address_count++] = arena_text(plan->arena, address, strlen(address));
 }
 
@@ -134,7 +125,7 @@ static int node_of_sources(struct plan *plan, const struct host *host)
 {
     for (const struct instance *instance = host->instances; instance != NULL;
          instance = instance->next) {
-        const int node = node_of(plan, source_of(plan, host, instance));
+        const int node = plan_find_node(plan, source_of(plan, host, instance));
         if (node >= 0)
             return node;
     }
@@ -251,7 +242,7 @@ static void find_source(struct plan *plan, int node)
              instance = instance->next) {
             for (const struct member *member = instance->peers; member != NULL;
                  member = member->next) {
-                if (!member->is_address || node_of(plan, member->value.text) >= 0 ||
+                if (!member->is_address || plan_find_node(plan, member->value.text) >= 0 ||
                     is_peer_of(plan, node, member->value.text) ||
                     (found != NULL && strcmp(found, member->value.text) == 0))
                     continue;
@@ -291,7 +282,7 @@ static bool add_peers_to_join(struct plan *plan, const struct instance *instance
         else if (!conf_address_is_link_local_v6(&member->value.ip))
             join_add(plan, member->value.text);
         count++;
-        known += node_of(plan, member->value.text) >= 0 ? 1 : 0;
+        known += plan_find_node(plan, member->value.text) >= 0 ? 1 : 0;
     }
     return count > 0 && known == count;
 }
@@ -333,7 +324,7 @@ static void note_unknown_hosts(struct plan *plan)
     for (unsigned i = 0; i < plan->node_count; i++)
         known += plan->nodes[i].address_count > 0 ? 1 : 0;
     for (unsigned i = 0; i < plan->join_count && known == plan->node_count; i++)
-        if (node_of(plan, plan->join[i]) < 0)
+        if (plan_find_node(plan, plan->join[i]) < 0)
             note_add(
                 plan->notes, &(struct note){.severity = NOTE_REVIEW},
                 "unicast_peer %s: its file is missing, so it gets priority 100. Pass that file "

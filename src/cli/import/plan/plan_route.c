@@ -369,9 +369,7 @@ static void note_differences(struct plan *plan, const struct plan_vip *vip, unsi
     struct node_routes chosen, passed;
 
     list_routes(plan, vip, first, &chosen);
-    for (unsigned node = first + 1; node < plan->node_count; node++) {
-        if (vip->instances[node] == NULL)
-            continue;
+    EACH_BIT (node, vip->candidates & ~(UINT64_C(1) << first)) {
         list_routes(plan, vip, node, &passed);
         note_missing(plan, vip, &chosen, &passed);
         note_missing(plan, vip, &passed, &chosen);

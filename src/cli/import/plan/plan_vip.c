@@ -81,8 +81,6 @@ static const char *name_of(struct plan *plan, const struct source *source)
 
 static int vip_add(struct plan *plan, const struct source *source)
 {
-    if (plan->vip_count == VIPS_MAX)
-        return -1;
     struct plan_vip *vip = &plan->vips[plan->vip_count];
     vip->name = name_of(plan, source);
     vip->addresses = arena_alloc(plan->arena, CONF_ADDRESSES_MAX * sizeof(*vip->addresses));
@@ -126,9 +124,9 @@ static int vip_for(struct plan *plan, const struct source *source)
     }
     /* Another host may have the same instance with different addresses. */
     for (unsigned i = 0; i < plan->vip_count; i++) {
-        for (unsigned n = 0; n < plan->node_count; n++) {
-            const struct instance *other = plan->vips[i].instances[n];
-            const char *other_id = other != NULL ? other->router_id_text : NULL;
+        EACH_BIT (node, plan->vips[i].candidates) {
+            const struct instance *other = plan->vips[i].instances[node];
+            const char *other_id = other->router_id_text;
             if (plan->vips[i].instances[source->node] == NULL && other_id != NULL && id != NULL &&
                 strcmp(other->unit.name, name) == 0 && strcmp(other_id, id) == 0)
                 return (int)i;
@@ -164,15 +162,13 @@ static void note_difference(struct plan *plan, const struct source *source,
                             const struct plan_vip *vip, const struct note *what,
                             const struct value_address *value)
 {
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (i != source->node && vip->instances[i] != NULL) {
-            note_add(plan->notes, what,
-                     "virtual_ipaddress %s is missing from the file of %s. In the result every "
-                     "node has it.",
-                     value->text, plan->nodes[i].name);
-            return;
-        }
-    }
+    const uint64_t others = vip->candidates & ~(UINT64_C(1) << source->node);
+
+    if (others != 0)
+        note_add(plan->notes, what,
+                 "virtual_ipaddress %s is missing from the file of %s. In the result every "
+                 "node has it.",
+                 value->text, plan->nodes[__builtin_ctzll(others)].name);
 }
 
 static void note_mac_differs(struct plan *plan, const struct plan_vip *vip)
@@ -239,12 +235,8 @@ static void address_add(struct plan *plan, const struct source *source, const st
 
 static bool is_node_address(const struct plan *plan, const struct value_address *address)
 {
-    bool ret = value_is_among(plan->join, plan->join_count, address->text);
-
-    for (unsigned i = 0; i < plan->node_count; i++)
-        ret |=
-            value_is_among(plan->nodes[i].addresses, plan->nodes[i].address_count, address->text);
-    return ret;
+    return value_is_among(plan->join, plan->join_count, address->text) ||
+           plan_find_node(plan, address->text) >= 0;
 }
 
 /* Returns the virtual MAC address that keepalived uses for the address [RFC 5798 7.3], or "". */
@@ -322,9 +314,8 @@ static void convert_addresses(struct plan *plan, struct source *source)
 /* Returns true if, on some node, the VIP is not on VRRP's interface. */
 static bool is_off_vrrp_link(const struct plan *plan, const struct plan_vip *vip)
 {
-    for (unsigned i = 0; i < plan->node_count; i++)
-        if (vip->instances[i] != NULL && vip->devices[i] != NULL &&
-            strcmp(vip->devices[i], plan_interface(plan, i, vip->instances[i])) != 0)
+    EACH_BIT (i, vip->candidates)
+        if (strcmp(vip->devices[i], plan_interface(plan, i, vip->instances[i])) != 0)
             return true;
     return false;
 }
@@ -360,8 +351,8 @@ static void find_interface(struct plan *plan, struct plan_vip *vip)
         return;
     for (unsigned i = 0; i < vip->address_count; i++)
         has_link_local |= conf_address_is_link_local_v6(&vip->addresses[i].value.ip);
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (vip->instances[i] == NULL || !value_is_interface(plan->arena, vip->devices[i]))
+    EACH_BIT (i, vip->candidates) {
+        if (!value_is_interface(plan->arena, vip->devices[i]))
             continue;
         if (found != NULL && strcmp(found, vip->devices[i]) != 0) {
             const bool is_found = !has_link_local && has_route_to(plan, vip);
@@ -408,9 +399,8 @@ static void finish_vip(struct plan *plan, struct plan_vip *vip)
         note_add(plan->notes, REVIEW_OF(vip),
                  "%s is in the file of one node only, so it cannot fail over.", vip->name);
     find_interface(plan, vip);
-    for (unsigned i = 0; i < plan->node_count; i++)
-        if (vip->instances[i] != NULL)
-            convert_settings(plan, vip, i);
+    EACH_BIT (i, vip->candidates)
+        convert_settings(plan, vip, i);
     if (vip->mac != NULL && vip->mac[0] == '\0')
         vip->mac = NULL;
     for (unsigned i = 0; i < vip->address_count; i++) {

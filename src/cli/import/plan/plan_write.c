@@ -137,12 +137,11 @@ static void write_priorities(const struct plan *plan, FILE *out, const struct pl
     const char *names[NODES_MAX];
     unsigned count = 0;
 
-    for (unsigned i = 0; i < plan->node_count; i++)
-        if (vip->instances[i] != NULL)
-            names[count++] = plan->nodes[i].name;
+    EACH_BIT (i, vip->candidates)
+        names[count++] = plan->nodes[i].name;
     write_list(out, "    nodes", names, count < plan->node_count ? count : 0);
-    for (unsigned i = 0; i < plan->node_count; i++) {
-        if (vip->instances[i] == NULL || plan->nodes[i].priority != 0)
+    EACH_BIT (i, vip->candidates) {
+        if (plan->nodes[i].priority != 0)
             continue;
         if (plan_is_per_host(plan))
             (void)fprintf(out, "    priority = %d\n", vip->priorities[i]);
@@ -259,9 +258,8 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
         (void)fprintf(out, "    rise_at_start = false\n");
     if (check->weight != 0)
         (void)fprintf(out, "    weight = %d\n", check->weight);
-    for (unsigned i = 0; i < plan->vip_count; i++)
-        if ((check->vips >> i & 1) != 0)
-            names[count++] = plan->vips[i].name;
+    EACH_BIT (i, check->vips)
+        names[count++] = plan->vips[i].name;
     write_list(out, "    vip", names, count < plan->vip_count ? count : 0);
     (void)fprintf(out, "}\n");
 }

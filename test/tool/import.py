@@ -583,7 +583,9 @@ class Manual(unittest.TestCase):
     def test_has_every_keyword_that_import_knows(self):
         source = (ROOT / "src/cli/import/keepalived/keyword.c").read_text(encoding="utf-8")
         manual = (ROOT / "docs/reference/KEYWORDS.md").read_text(encoding="utf-8")
-        known = re.findall(r'^    \{"(\w+)", (?:CONVERTED|INFO|REVIEW),', source, re.M)
+        rows = re.findall(r'^    \{((?:"[\w ]+"\s*)+),\s+(?:CONVERTED|INFO|REVIEW),', source, re.M)
+        self.assertEqual([row for row in rows if re.search(r'\w"', row)], [])  # lacks its blank
+        known = re.findall(r"\w+", "".join(rows))
         known += re.findall(r'\{"(\w+)", [a-z]+\}', source)  # the converted sections
         self.assertGreaterEqual(len(known), 100)
         self.assertEqual([name for name in known if f"`{name}`" not in manual], [])

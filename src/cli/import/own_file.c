@@ -29,7 +29,7 @@ static bool reads(const struct choice *choice, const struct daemon_options *opti
 {
     return daemons_has_file(options, choice->path) ||
            (choice->may_guess && options->is_relative && access(options->file, F_OK) < 0 &&
-            strcmp(value_base_name(options->file), value_base_name(choice->path)) == 0);
+            strcmp(basename(options->file), basename(choice->path)) == 0);
 }
 
 static void consider(void *arg, const struct daemon *daemon)

@@ -68,7 +68,7 @@ static int find_line_in_file(struct search *search, const char *path);
 static bool has_word(const struct shell_command *command, const char *list)
 {
     for (unsigned i = 0; i < command->count; i++)
-        if (value_is_in(list, value_base_name(command->words[i])))
+        if (value_is_in(list, basename(command->words[i])))
             return true;
     return false;
 }
@@ -78,7 +78,7 @@ static const char *find_program(const struct shell_command *command)
 {
     unsigned i = 0;
 
-    while (i + 1 < command->count && (value_is_in(WRAPPERS, value_base_name(command->words[i])) ||
+    while (i + 1 < command->count && (value_is_in(WRAPPERS, basename(command->words[i])) ||
                                       (i > 0 && strspn(command->words[i], "-0123456789") > 0)))
         i++;
     return command->words[i];
@@ -120,7 +120,7 @@ static bool kills_keepalived(const struct shell_command *command)
 
         if (kills && word[0] == '-' && !value_is_in(ENDING_OPTIONS, word))
             return false;
-        kills |= value_is_in("kill killall pkill ", value_base_name(word));
+        kills |= value_is_in("kill killall pkill ", basename(word));
         is_named |= fnmatch("?(*[ /])keepalived?(.pid)?([) ]*)", word, FNM_EXTMATCH) == 0;
         if (!kills && strcmp(word, "-v") == 0) /* as in grep -v keepalived */
             i++;
@@ -140,7 +140,7 @@ static bool stops_keepalived(const struct shell_command *command)
 static enum effect find_effect(struct search *search, const struct shell_command *command)
 {
     const char *program = find_program(command);
-    const char *name = value_base_name(program);
+    const char *name = basename(program);
 
     if (value_is_in("kill killall pkill ps pgrep pidof ", name) && kills_keepalived(command))
         return EFFECT_KILL;
@@ -210,7 +210,7 @@ static bool read_program(struct script *script, const struct shell_command *comm
     script->last = find_effect(search, command);
     search->drains += has_word(command, "drain ") ? 1 : 0;
     script->has_drained |= search->drains != drains;
-    const bool fails = strcmp(value_base_name(command->words[0]), "false") == 0 ||
+    const bool fails = strcmp(basename(command->words[0]), "false") == 0 ||
                        (script->last == EFFECT_KILL && (strstr(script->text, "set -e") != NULL ||
                                                         strstr(script->text, "sh -e") != NULL));
 
@@ -309,8 +309,8 @@ static bool examine_file(void *arg, const struct executed_file *file)
 static const char *find_inline_code(const char *const *words)
 {
     for (; words[0] != NULL && words[1] != NULL && words[2] != NULL; words++)
-        if (value_is_in("sh bash dash ", value_base_name(words[0])) &&
-            strcmp(words[1], "-c") == 0 && strstr(words[2], "\"$@\"") == NULL)
+        if (value_is_in("sh bash dash ", basename(words[0])) && strcmp(words[1], "-c") == 0 &&
+            strstr(words[2], "\"$@\"") == NULL)
             return words[2];
     return NULL;
 }

@@ -251,8 +251,7 @@ void include_find(struct arena *arena, const struct include_base *base, const ch
 bool include_is_given(const char *pattern, const char *file, const char *const *given, size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        if (strcmp(given[i], file) != 0 &&
-            fnmatch(value_base_name(pattern), value_base_name(given[i]), 0) == 0)
+        if (strcmp(given[i], file) != 0 && fnmatch(basename(pattern), basename(given[i]), 0) == 0)
             return true;
     return false;
 }

@@ -11,7 +11,6 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <limits.h>
-#include <net/if.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,16 +42,6 @@ const char *local_name(struct arena *arena)
     if (gethostname(name, sizeof(name) - 1) < 0)
         return "";
     return arena_text(arena, name, strcspn(name, "."));
-}
-
-bool local_has_user(const char *name)
-{
-    return getpwnam(name) != NULL;
-}
-
-bool local_has_interface(const char *name)
-{
-    return if_nametoindex(name) != 0;
 }
 
 static bool read_address(struct arena *arena, const struct ifaddrs *one, struct value_address *ret)

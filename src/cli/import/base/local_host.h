@@ -18,9 +18,6 @@ bool local_is_keepalived_path(const char *path);
 /* Returns the host name up to the first dot, which is keepalived's ID for @ID lines. */
 const char *local_name(struct arena *arena);
 
-bool local_has_user(const char *name);
-bool local_has_interface(const char *name);
-
 /* Returns this host's addresses with their prefix lengths, except IPv6 link-local ones. */
 const struct local_address *local_addresses(struct arena *arena);
 

@@ -3,9 +3,9 @@
 
 #include "common/number.h"
 
-#include <arpa/inet.h>
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #define DIGITS_MAX 7 /* longer numbers are out of range and could overflow */
@@ -28,11 +28,9 @@ bool value_is_among(const char *const *texts, unsigned count, const char *text)
     return false;
 }
 
-const char *value_base_name(const char *path)
+size_t value_name_length(const char *at)
 {
-    const char *slash = strrchr(path, '/');
-
-    return slash != NULL ? slash + 1 : path;
+    return strspn(at, VALUE_ALPHANUMERICS "_");
 }
 
 int64_t value_clamp(int64_t value, int64_t min, int64_t max)
@@ -50,12 +48,10 @@ bool value_is_template(const char *text)
 
 bool value_variable(const char *at, struct value_variable *ret)
 {
-    size_t name = 2;
-
     if (strncmp(at, "${", 2) != 0)
         return false;
-    while (isalnum((unsigned char)at[name]) != 0 || at[name] == '_')
-        name++;
+    const size_t name = 2 + value_name_length(at + 2);
+
     ret->word = at + name + 2;
     if (name == 2 || name - 2 > CONF_VARIABLE_MAX || strncmp(at + name, ":-", 2) != 0)
         return false;
@@ -122,17 +118,21 @@ const char *value_duration(struct arena *arena, int64_t ms)
                           : arena_format(arena, "%" PRId64 "ms", ms);
 }
 
+bool value_parse_ip(const char *text, size_t length, struct conf_address *ret)
+{
+    char host[CONF_ADDRESS_TEXT];
+
+    return snprintf(host, sizeof(host), "%.*s", (int)length, text) < (int)sizeof(host) &&
+           conf_address_parse(host, ret);
+}
+
 bool value_address(struct arena *arena, const char *text, struct value_address *ret)
 {
     const char *plain = value_with_defaults(arena, text);
     const size_t length = strcspn(plain, "/");
-    char host[INET6_ADDRSTRLEN] = "";
 
     *ret = (struct value_address){0};
-    if (length >= sizeof(host))
-        return false;
-    memcpy(host, plain, length);
-    if (!conf_address_parse(host, &ret->ip) || conf_address_special_kind(&ret->ip) != NULL ||
+    if (!value_parse_ip(plain, length, &ret->ip) || conf_address_special_kind(&ret->ip) != NULL ||
         is_loopback(&ret->ip))
         return false;
     (void)conf_address_text(&ret->ip, false, ret->text);

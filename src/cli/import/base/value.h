@@ -9,13 +9,15 @@
 #include <netinet/in.h>
 #include <stdint.h>
 
+#define VALUE_ALPHANUMERICS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+
 /* Returns true if `word` is in `list`. Every word in `list`, even the last, ends with a space. */
 bool value_is_in(const char *list, const char *word);
 
 bool value_is_among(const char *const *texts, unsigned count, const char *text);
 
-/* Returns the last component of a path. */
-const char *value_base_name(const char *path);
+/* Returns the length of the name of a variable at `at`. */
+size_t value_name_length(const char *at);
 
 int64_t value_clamp(int64_t value, int64_t min, int64_t max);
 
@@ -42,6 +44,9 @@ int64_t value_ms(struct arena *arena, const char *text, int64_t otherwise);
 
 /* Formats a duration for vipgossip.conf, such as 90s or 500ms. */
 const char *value_duration(struct arena *arena, int64_t ms);
+
+/* Parses the first `length` bytes of `text` as any IPv4 or IPv6 address. */
+bool value_parse_ip(const char *text, size_t length, struct conf_address *ret);
 
 /* A unicast address. The prefix is 0 if it is missing or invalid. */
 struct value_address {

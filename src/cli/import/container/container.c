@@ -1,17 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "container/container.h"
 
-#include <ctype.h>
 #include <string.h>
-
-size_t container_name_length(const char *at)
-{
-    size_t ret = 0;
-
-    while (isalnum((unsigned char)at[ret]) != 0 || at[ret] == '_')
-        ret++;
-    return ret;
-}
 
 bool container_has(const struct container *container, const char *name)
 {

@@ -36,9 +36,6 @@ struct containers {
     bool has_unresolved; /* a note reports something that is defined outside the file */
 };
 
-/* Returns the length of the name of an environment variable at `at`. */
-size_t container_name_length(const char *at);
-
 bool container_has(const struct container *container, const char *name);
 bool container_has_address(const struct container *container);
 

@@ -5,10 +5,10 @@
  */
 #include "container/container_text.h"
 
+#include "base/value.h"
 #include "container/container_value.h"
 
 #include "common/array.h"
-#include "conf/conf.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -100,14 +100,9 @@ static const char *skip_token(const char *at)
 
 static bool begins_with_address(const char *at)
 {
-    const size_t length = strspn(at, "0123456789abcdefABCDEF.:");
-    char text[CONF_ADDRESS_TEXT] = "";
     struct conf_address unused;
 
-    if (length >= sizeof(text))
-        return false;
-    memcpy(text, at, length);
-    return conf_address_parse(text, &unused);
+    return value_parse_ip(at, strspn(at, "0123456789abcdefABCDEF.:"), &unused);
 }
 
 /* Returns true if the next statement, assignment or entry of a table may begin at `at`. */
@@ -116,7 +111,7 @@ static bool is_boundary(const char *at, bool is_after_string)
     if (*at == '\n' || *at == ';' || (is_after_string && (*at == ' ' || *at == ',')))
         return true;
     return *at == ' ' && isupper((unsigned char)at[1]) != 0 &&
-           at[1 + container_name_length(at + 1)] == '=';
+           at[1 + value_name_length(at + 1)] == '=';
 }
 
 /* Returns the end of the value. A list of addresses is read whole, whatever separates them. */
@@ -213,8 +208,8 @@ static const char *find_name(const char *text, const char *at)
     const char *name;
 
     while ((name = strstr(at, IMAGE_PREFIX)) != NULL) {
-        at = name + container_name_length(name);
-        while (name > text && container_name_length((char[]){name[-1], '\0'}) > 0)
+        at = name + value_name_length(name);
+        while (name > text && value_name_length((char[]){name[-1], '\0'}) > 0)
             name--;
         const bool is_use = (name > text && (name[-1] == '$' || name[-1] == '.')) ||
                             follows(text, name, "${") || follows(text, name, "{{");
@@ -270,7 +265,7 @@ void container_read_text(struct containers *all, const char *text)
 
     note_env_files(all, code);
     for (const char *name = find_name(code, code), *next; *name != '\0'; name = next) {
-        const size_t length = container_name_length(name);
+        const size_t length = value_name_length(name);
         const char *begin = name > code && strchr("\"'", name[-1]) != NULL ? name - 1 : name;
         const char *newline = memrchr(previous, '\n', (size_t)(name - previous));
 

@@ -62,9 +62,9 @@ static struct placeholder parse_variable(const char *at)
     if (at[1] == '(')
         return (struct placeholder){.length = 1 + bracketed_length(at + 1, ')')};
     if (at[1] != '{')
-        return (struct placeholder){.length = 1 + container_name_length(at + 1)};
+        return (struct placeholder){.length = 1 + value_name_length(at + 1)};
     struct placeholder ret = {.length = 1 + bracketed_length(at + 1, '}')};
-    const char *sign = at + 2 + container_name_length(at + 2);
+    const char *sign = at + 2 + value_name_length(at + 2);
     const char *last = at + ret.length - 1;
 
     sign += *sign == ':' ? 1 : 0;
@@ -84,8 +84,8 @@ static struct placeholder parse_template(struct arena *arena, const char *at)
     const char *initial = memmem(at, ret.length, filter, strlen(filter));
 
     ret.is_statement =
-        at[1] == '%' || value_is_in("if else end range with ",
-                                    arena_text(arena, word, container_name_length(word)));
+        at[1] == '%' ||
+        value_is_in("if else end range with ", arena_text(arena, word, value_name_length(word)));
     if (initial == NULL || ret.is_statement)
         return ret;
     initial += strlen(filter);

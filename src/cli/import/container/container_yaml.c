@@ -69,14 +69,14 @@ static void set_to_node(struct containers *all, const char *name, const struct d
 static bool is_name(const char *text, char end)
 {
     return strncmp(text, IMAGE_PREFIX, strlen(IMAGE_PREFIX)) == 0 &&
-           text[container_name_length(text)] == end;
+           text[value_name_length(text)] == end;
 }
 
 /* Returns true if a member of a map, or an item of a list, was a variable. */
 static bool read_variable(struct containers *all, const struct document_node *node)
 {
     const bool is_item = node->key[0] == '\0';
-    const size_t length = container_name_length(node->text);
+    const size_t length = value_name_length(node->text);
 
     if (is_name(node->key, '\0'))
         set_to_node(all, node->key, node);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "keepalived/expand.h"
 
+#include "base/value.h"
+
 #include <ctype.h>
 #include <limits.h>
 #include <stdlib.h>
@@ -30,18 +32,9 @@ struct reference {
     size_t length; /* length of the whole reference, including $ */
 };
 
-static bool is_name_byte(char byte)
-{
-    return isalnum((unsigned char)byte) != 0 || byte == '_';
-}
-
 static size_t name_length(const char *text)
 {
-    size_t length = 0;
-
-    while (isdigit((unsigned char)text[0]) == 0 && is_name_byte(text[length]))
-        length++;
-    return length;
+    return isdigit((unsigned char)text[0]) != 0 ? 0 : value_name_length(text);
 }
 
 static const struct definition *find_definition(const struct definitions *definitions,
@@ -93,13 +86,8 @@ static bool reference_at(const char *at, struct reference *ret)
     ret->name_length = name_length(ret->name);
     const char *end = ret->name + ret->name_length;
     ret->parameters = end + (has_braces ? strspn(end, " \t") : 0);
-    ret->parameters_length = 0;
-    if (has_braces) {
-        while (is_name_byte(ret->parameters[ret->parameters_length]) ||
-               ret->parameters[ret->parameters_length] == ' ')
-            ret->parameters_length++;
-        end = ret->parameters + ret->parameters_length;
-    }
+    ret->parameters_length = has_braces ? strspn(ret->parameters, VALUE_ALPHANUMERICS "_ ") : 0;
+    end = ret->parameters + ret->parameters_length;
     ret->length = (size_t)(end - at) + (has_braces ? 1 : 0);
     return ret->name_length > 0 && (!has_braces || *end == '}');
 }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "plan/plan.h"
 
+#include "common/name.h"
 #include "common/span.h"
 
-#include <ctype.h>
+#include <net/if.h>
 #include <string.h>
 
 bool plan_is_per_host(const struct plan *plan)
@@ -27,7 +28,7 @@ bool plan_is_local(const struct plan *plan, unsigned node)
 bool plan_sees_interface(const struct plan *plan, unsigned node, const char *interface)
 {
     return plan_is_local(plan, node) &&
-           local_has_interface(value_with_defaults(plan->arena, interface));
+           if_nametoindex(value_with_defaults(plan->arena, interface)) != 0;
 }
 
 /* Returns true if the address is on `interface` and is not a VIP. VIPs may be present, because
@@ -99,13 +100,11 @@ const char *plan_name(struct arena *arena, const char *text)
     size_t length = 0;
 
     text = value_with_defaults(arena, text);
-    for (; *text != '\0' && length < CONF_NAME_MAX; text++) {
-        const bool is_allowed = isalnum((unsigned char)*text) != 0 || strchr("._:-", *text) != NULL;
-        if (is_allowed)
+    for (; *text != '\0' && length < CONF_NAME_MAX; text++)
+        if (strchr(NAME_CHARACTERS, *text) != NULL)
             name[length++] = *text;
         else if (length > 0 && name[length - 1] != '-')
             name[length++] = '-';
-    }
     while (length > 0 && name[length - 1] == '-')
         length--;
     return arena_text(arena, name, length);

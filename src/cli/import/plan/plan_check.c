@@ -182,7 +182,7 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
 static void convert_process(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
     const char *path = track->definition->path;
-    const char *name = path != NULL ? value_base_name(path) : "";
+    const char *name = path != NULL ? basename(path) : "";
 
     ret->key = "process";
     ret->values = name[0] != '\0' ? plan_concat(plan, LIST(name), NULL) : NULL;

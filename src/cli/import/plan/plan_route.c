@@ -5,7 +5,6 @@
 #include "common/array.h"
 #include "conf/routed.h"
 
-#include <arpa/inet.h>
 #include <string.h>
 
 struct route {
@@ -43,25 +42,23 @@ static const char **option_field(struct route *route, const char *word)
 /* Returns the canonical network ("10.8.0.0/16" or "default"), or "" if `text` is invalid. */
 static const char *network_of(struct plan *plan, const char *text)
 {
-    const char *slash = strchr(text, '/');
-    char host[INET6_ADDRSTRLEN] = "";
+    const size_t length = strcspn(text, "/");
     struct conf_address network;
-    const size_t length = slash != NULL ? (size_t)(slash - text) : strlen(text);
-    const int whole = strchr(text, ':') != NULL ? 128 : 32;
-    const int prefix = slash != NULL ? value_number(plan->arena, slash + 1, -1) : whole;
 
     if (strcmp(text, "default") == 0)
         return text;
-    if (length >= sizeof(host))
+    if (!value_parse_ip(text, length, &network))
         return "";
-    memcpy(host, text, length);
-    if (!conf_address_parse(host, &network) || prefix < 0 || prefix > whole)
+    const int whole = conf_address_bits(&network);
+    const int prefix =
+        text[length] == '/' ? value_number(plan->arena, text + length + 1, -1) : whole;
+
+    if (prefix < 0 || prefix > whole)
         return "";
     if (prefix == 0)
         return "default";
     network = conf_network_bound(network, (unsigned)prefix, false);
-    (void)inet_ntop(network.family, network.bytes, host, sizeof(host));
-    return arena_format(plan->arena, "%s/%d", host, prefix);
+    return arena_format(plan->arena, "%s/%d", CONF_ADDRESS_STRING(&network), prefix);
 }
 
 /* Parses a route. Returns false if vipgossip.conf cannot express it. */

@@ -6,12 +6,13 @@
 #include "script/ping.h"
 #include "script/script.h"
 
+#include <pwd.h>
 #include <string.h>
 #include <unistd.h>
 
 static const char *program_name(const struct words *words)
 {
-    return value_base_name(words_at(words, 0));
+    return basename(words_at(words, 0));
 }
 
 static bool is_shell_syntax(const char *word)
@@ -55,7 +56,7 @@ static const char *user_of(struct plan *plan, const struct program_site *site, c
     /* script_user applies only to scripts that come after it in the file. */
     if (global != NULL && global->word_count > 1 && !tree_comes_after(global, site->statement))
         return global->words[1];
-    return plan_is_local(plan, site->node) && local_has_user("keepalived_script")
+    return plan_is_local(plan, site->node) && getpwnam("keepalived_script") != NULL
                ? "keepalived_script"
                : "root";
 }
@@ -197,8 +198,6 @@ void program_note_user(struct plan *plan, const struct program *program, const s
         program->runs_ping ? ", which ping needs" : "");
 }
 
-#define NAME_BYTES "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
-
 /* Programs that test whether a process runs. */
 static const struct finder {
     const char *program;
@@ -213,7 +212,8 @@ static const struct finder {
 
 static bool is_name(const char *text)
 {
-    return text[0] != '\0' && text[0] != '-' && strspn(text, NAME_BYTES) == strlen(text);
+    return text[0] != '\0' && text[0] != '-' &&
+           strspn(text, VALUE_ALPHANUMERICS "._-") == strlen(text);
 }
 
 static const char *find_process_name(const struct finder *finder, const struct words *words)

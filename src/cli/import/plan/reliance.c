@@ -98,9 +98,8 @@ static void add_path(struct search *search, const char *path)
 static void add_script(struct search *search, const char *word, const char *named_in)
 {
     char beside[2 * WORD_BYTES];
-    const int length =
-        snprintf(beside, sizeof(beside), "%.*s%s", (int)(value_base_name(named_in) - named_in),
-                 named_in, value_base_name(word));
+    const int length = snprintf(beside, sizeof(beside), "%.*s%s",
+                                (int)(basename(named_in) - named_in), named_in, basename(word));
 
     if (word[0] == '/')
         add_path(search, word);
@@ -117,7 +116,7 @@ static bool names_keepalived(const char *text)
  * script or log that is merely named after it. */
 static bool is_keepalived_file(const char *path)
 {
-    const char *name = value_base_name(path);
+    const char *name = basename(path);
     const char *directory = name > path ? name - 1 : name;
     char parent[WORD_BYTES];
 
@@ -128,7 +127,7 @@ static bool is_keepalived_file(const char *path)
     if (strcmp(name, "keepalived") != 0)
         return false;
     (void)snprintf(parent, sizeof(parent), "%.*s", (int)(directory - path), path);
-    return !value_is_in(DATA_DIRECTORIES, value_base_name(parent));
+    return !value_is_in(DATA_DIRECTORIES, basename(parent));
 }
 
 static bool is_mention(const struct search *search, const char *word)
@@ -177,20 +176,10 @@ static bool scan_word(struct search *search, struct command *command, const char
     }
     command->is_grep = ends_with(word, "grep") && !ends_with(word, "pgrep");
     /* The output of a substitution is not a message: it becomes part of another command. */
-    command->role = command->depth == 0 && value_is_in(PRINT_PROGRAMS, value_base_name(word))
+    command->role = command->depth == 0 && value_is_in(PRINT_PROGRAMS, basename(word))
                         ? ROLE_MESSAGE
                         : ROLE_ARGUMENT;
     return command->role != ROLE_MESSAGE && (is_named || command->has_mention);
-}
-
-static size_t word_length(const char *at)
-{
-    size_t length = 0;
-
-    while (at[length] != '\0' &&
-           (isalnum((unsigned char)at[length]) != 0 || strchr("_./-", at[length]) != NULL))
-        length++;
-    return length;
 }
 
 static void begin_substitution(struct command *command)
@@ -269,7 +258,7 @@ static bool starts_replication(const char *previous, const char *word, const cha
 {
     char pair[2 * WORD_BYTES];
 
-    (void)snprintf(pair, sizeof(pair), "%s-%s", previous, value_base_name(word));
+    (void)snprintf(pair, sizeof(pair), "%s-%s", previous, basename(word));
     for (char *at = pair; *at != '\0'; at++)
         *at = (char)tolower((unsigned char)*at);
     const char *alone = pair + strlen(previous) + 1;
@@ -281,7 +270,7 @@ static bool starts_replication(const char *previous, const char *word, const cha
 
 static bool is_sleep(const char *word)
 {
-    return strcmp(value_base_name(word), "sleep") == 0 || strcmp(word, "time.sleep") == 0;
+    return strcmp(basename(word), "sleep") == 0 || strcmp(word, "time.sleep") == 0;
 }
 
 /* Notes a word that takes time, or restarts keepalived. `rest` is the text after the word. */
@@ -305,7 +294,7 @@ static int search_text(struct search *search, const char *text, const char *file
     int ret = 0;
 
     for (const char *at = text; *at != '\0';) {
-        const size_t length = word_length(at);
+        const size_t length = strspn(at, VALUE_ALPHANUMERICS "_./-");
         char word[WORD_BYTES];
 
         if (*at == '#' && command.quote == '\0' &&

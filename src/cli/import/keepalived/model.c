@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "keepalived/model.h"
 
-#include "common/array.h"
 #include "common/span.h"
 #include "conf/image.h"
 
@@ -15,31 +14,15 @@ const char *const model_track_keywords[] = {"track_script", "track_process", "tr
 const char *const model_notify_keywords[] = {"notify_master", "notify_backup", "notify_fault",
                                              "notify_stop", "notify"};
 
-/* The options that may follow an entry, with their number of arguments. */
-static const struct {
-    const char *word;
-    unsigned more;
-} options[] = {
-    {"dev", 1},      {"label", 1},         {"brd", 1},           {"broadcast", 1},
-    {"scope", 1},    {"peer", 1},          {"preferred_lft", 1}, {"track_group", 1},
-    {"home", 0},     {"-nodad", 0},        {"nodad", 0},         {"mngtmpaddr", 0},
-    {"autojoin", 0}, {"noprefixroute", 0}, {"no_track", 0},      {"use_vmac", 0},
-    {"weight", 1},   {"reverse", 0},       {"noreverse", 0},     {"min_ttl", 1},
-    {"max_ttl", 1},
-};
+/* The options that may follow an entry. */
+#define OPTIONS_WITH_VALUE \
+    "dev label brd broadcast scope peer preferred_lft track_group weight min_ttl max_ttl "
+#define OPTIONS        \
+    OPTIONS_WITH_VALUE \
+    "home -nodad nodad mngtmpaddr autojoin noprefixroute no_track use_vmac reverse noreverse "
 
-static bool is_option(const char *word, unsigned *ret_more)
-{
-    for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
-        if (strcmp(options[i].word, word) == 0) {
-            *ret_more = options[i].more;
-            return true;
-        }
-    }
-    return false;
-}
-
-static void parse_option(const struct statement *line, unsigned word, struct member *ret)
+/* Returns the number of words that the option has. */
+static unsigned parse_option(const struct statement *line, unsigned word, struct member *ret)
 {
     const char *name = line->words[word];
     const char *value = tree_word(line, word + 1);
@@ -54,6 +37,7 @@ static void parse_option(const struct statement *line, unsigned word, struct mem
         ret->weight = value;
     else if (strcmp(name, "reverse") == 0)
         ret->is_reverse = true;
+    return value_is_in(OPTIONS_WITH_VALUE, name) ? 2 : 1;
 }
 
 static const struct statement *find_last(const struct statement *section, const char *keyword)
@@ -82,19 +66,20 @@ static const char *find_argument(const struct statement *section, const char *ke
     return found != NULL ? tree_word(found, 1) : otherwise;
 }
 
-/* Returns 0 for a value that is missing, or that keepalived rejects. So does parse_version(). */
-static int parse_down_adverts(struct arena *arena, const char *text)
+/* Returns `otherwise` for a value that is missing, or that keepalived rejects. So does
+ * parse_version(). */
+static int parse_down_adverts(struct arena *arena, const char *text, int otherwise)
 {
     const int count = value_number(arena, text, 0);
 
-    return count >= 1 && count <= DOWN_ADVERTS_MAX ? count : 0;
+    return count >= 1 && count <= DOWN_ADVERTS_MAX ? count : otherwise;
 }
 
-static int parse_version(struct arena *arena, const char *text)
+static int parse_version(struct arena *arena, const char *text, int otherwise)
 {
     const int version = value_number(arena, text, 0);
 
-    return version == 2 || version == 3 ? version : 0;
+    return version == 2 || version == 3 ? version : otherwise;
 }
 
 static const struct statement *block_of(const struct statement *section, const char *keyword)
@@ -110,7 +95,6 @@ static const struct member *read_members(struct arena *arena, const struct state
 {
     const struct member *ret = NULL, **end = &ret;
     struct member *member;
-    unsigned more = 0;
 
     for (const struct statement *block = section->child; block != NULL; block = block->next) {
         if (strcmp(block->words[0], keyword) != 0)
@@ -120,8 +104,8 @@ static const struct member *read_members(struct arena *arena, const struct state
                  i < line->word_count && (member = arena_alloc(arena, sizeof(*member))) != NULL;) {
                 *member = (struct member){.statement = line, .text = line->words[i++]};
                 member->is_address = value_address(arena, member->text, &member->value);
-                for (; i < line->word_count && is_option(line->words[i], &more); i += 1 + more)
-                    parse_option(line, i, member);
+                while (value_is_in(OPTIONS, tree_word(line, i)))
+                    i += parse_option(line, i, member);
                 *end = member;
                 end = &member->next;
             }
@@ -146,7 +130,8 @@ static struct unit read_unit(struct arena *arena, const struct statement *sectio
     return ret;
 }
 
-static struct instance read_instance(struct arena *arena, const struct statement *section)
+static struct instance read_instance(struct arena *arena, const struct statement *section,
+                                     const struct host *host)
 {
     const char *state = find_text(section, "state");
     const struct statement *auth = find_last(section, "authentication");
@@ -160,9 +145,11 @@ static struct instance read_instance(struct arena *arena, const struct statement
         .dont_track_primary = find_last(section, "dont_track_primary"),
         .has_vmac_addr = find_last(section, "use_vmac_addr") != NULL,
         .preempt_delay_ms = value_ms(arena, find_text(section, "preempt_delay"), 0),
+        .delay_includes_wait = host->is_container,
         .advert_ms = value_ms(arena, find_text(section, "advert_int"), ADVERT_DEFAULT_MS),
-        .down_adverts = parse_down_adverts(arena, find_text(section, "down_timer_adverts")),
-        .version = parse_version(arena, find_text(section, "version")),
+        .down_adverts = parse_down_adverts(arena, find_text(section, "down_timer_adverts"),
+                                           host->globals.down_adverts),
+        .version = parse_version(arena, find_text(section, "version"), 0),
         .strict_mode = find_argument(section, "strict_mode", NULL),
         .has_ah = auth != NULL && strcmp(find_argument(auth, "auth_type", ""), "AH") == 0,
         .refresh = find_argument(section, "garp_master_refresh", NULL),
@@ -177,6 +164,8 @@ static struct instance read_instance(struct arena *arena, const struct statement
         .routes = block_of(section, "virtual_routes"),
     };
 
+    if (host->is_container)
+        ret.unit.notify_name = IMAGE_INSTANCE;
     ret.router_id = value_number(arena, ret.router_id_text, 0);
     ret.priority = value_number(arena, ret.priority_text, 0);
     if (ret.priority_text == NULL && state != NULL && strcmp(state, "MASTER") == 0)
@@ -229,22 +218,7 @@ static void read_longest(struct arena *arena, const struct statement *section, c
             *longest_ms = span_max_ms(*longest_ms, value_ms(arena, tree_word(one, 1), 0));
 }
 
-static void read_global_timers(struct arena *arena, const struct statement *section,
-                               struct globals *ret)
-{
-    const int adverts = parse_down_adverts(arena, find_text(section, "vrrp_down_timer_adverts"));
-    const int version = parse_version(arena, find_text(section, "vrrp_version"));
-
-    if (adverts != 0)
-        ret->down_adverts = adverts;
-    if (version != 0)
-        ret->version = version;
-    ret->is_strict |= find_last(section, "vrrp_strict") != NULL;
-    read_longest(arena, section, "vrrp_startup_delay", &ret->startup_delay_ms);
-    read_longest(arena, section, "vrrp_delay_after_boot", &ret->delay_after_boot_ms);
-}
-
-static void read_globals(const struct statement *section, struct globals *ret)
+static void read_globals(struct arena *arena, const struct statement *section, struct globals *ret)
 {
     if (find_text(section, "router_id") != NULL)
         ret->router_id = find_text(section, "router_id");
@@ -252,6 +226,12 @@ static void read_globals(const struct statement *section, struct globals *ret)
         ret->script_user = find_last(section, "script_user");
     ret->default_interface = find_argument(section, "default_interface", ret->default_interface);
     ret->refresh = find_argument(section, "vrrp_garp_master_refresh", ret->refresh);
+    ret->down_adverts =
+        parse_down_adverts(arena, find_text(section, "vrrp_down_timer_adverts"), ret->down_adverts);
+    ret->version = parse_version(arena, find_text(section, "vrrp_version"), ret->version);
+    ret->is_strict |= find_last(section, "vrrp_strict") != NULL;
+    read_longest(arena, section, "vrrp_startup_delay", &ret->startup_delay_ms);
+    read_longest(arena, section, "vrrp_delay_after_boot", &ret->delay_after_boot_ms);
 }
 
 void model_read(struct arena *arena, struct host *host)
@@ -262,18 +242,12 @@ void model_read(struct arena *arena, struct host *host)
 
     for (const struct statement *one = host->root->child; one != NULL; one = one->next) {
         if (strcmp(one->words[0], "global_defs") == 0) {
-            read_globals(one, &host->globals);
-            read_global_timers(arena, one, &host->globals);
+            read_globals(arena, one, &host->globals);
         } else if (strcmp(one->words[0], "vrrp_instance") == 0) {
             struct instance *instance = arena_alloc(arena, sizeof(*instance));
             if (instance == NULL)
                 return;
-            *instance = read_instance(arena, one);
-            if (instance->down_adverts == 0)
-                instance->down_adverts = host->globals.down_adverts;
-            instance->delay_includes_wait = host->is_container;
-            if (host->is_container)
-                instance->unit.notify_name = IMAGE_INSTANCE;
+            *instance = read_instance(arena, one, host);
             *instances = instance;
             instances = &instance->next;
         } else if (strcmp(one->words[0], "vrrp_sync_group") == 0) {

@@ -25,19 +25,6 @@ static const struct image_row *find_similar(struct arena *arena, const char *nam
     return find_exact(arena_format(arena, "%.64s_0", name));
 }
 
-/* Sets ret->text. Returns false if too little of the value is known. */
-static bool resolve(struct containers *all, const struct container_variable *variable,
-                    struct image_variable *ret)
-{
-    const enum image_role role = ret->row->role;
-    const bool is_list = role == IMAGE_PEERS || role == IMAGE_ADDRESSES || role == IMAGE_TRACK;
-
-    if (image_is_command(role))
-        return container_command(all, variable, &ret->text);
-    /* The known entries of a list are still useful, unlike half of any other value. */
-    return container_value(all, variable, &ret->text) || is_list;
-}
-
 static void note_unconverted(struct containers *all, const char *name)
 {
     note_add(all->notes, REVIEW_AT(all->place), "%.64s is not converted.", name);
@@ -62,8 +49,9 @@ static struct image_variable *read_variable(struct containers *all,
     struct image_variable *ret = arena_alloc(arena, sizeof(*ret));
     if (ret == NULL)
         return NULL;
-    *ret = (struct image_variable){.row = row, .name = variable->name};
-    return resolve(all, variable, ret) && ret->text[0] != '\0' ? ret : NULL;
+    *ret = (struct image_variable){
+        .row = row, .name = variable->name, .text = container_value(all, variable, row->role)};
+    return ret->text[0] != '\0' ? ret : NULL;
 }
 
 /* Returns the word after "dev" among the options at `text`, or `otherwise`. */

@@ -198,50 +198,6 @@ static void add_text(struct words *words, const char *text, unsigned depth)
     }
 }
 
-static bool has_value(struct containers *all, const struct container_variable *variable)
-{
-    if (variable->value != NULL)
-        return true;
-    all->has_unresolved = true;
-    note_add(all->notes, REVIEW_AT(all->place),
-             "%.64s is not converted, because it has no value in this file. In YAML, a value that "
-             "begins with # needs quotes.",
-             variable->name);
-    return false;
-}
-
-static bool finish(struct words *words, const char **ret)
-{
-    struct containers *all = words->all;
-    struct arena *arena = all->notes->arena;
-
-    end_word(words);
-    if (words->length > sizeof(words->text)) {
-        note_refuse(all->notes, &all->place, "%.64s is longer than 8 KiB", words->name);
-        return false;
-    }
-    if (words->length > 0)
-        *ret = arena_text(arena, words->text, words->length - 1);
-    /* The arguments of a command may be any text. */
-    const char *misprint = source_find_misprint(arena, *ret, words->is_command ? 1 : UINT_MAX);
-
-    if (misprint != NULL)
-        note_refuse(all->notes, &all->place, "%.64s: %s", words->name, misprint);
-    return !words->has_unknown;
-}
-
-bool container_value(struct containers *all, const struct container_variable *variable,
-                     const char **ret)
-{
-    struct words words = {.all = all, .name = variable->name};
-
-    *ret = "";
-    if (!has_value(all, variable))
-        return false;
-    add_text(&words, source_clean(all->notes->arena, variable->value), 0);
-    return finish(&words, ret);
-}
-
 /* Removes the backslashes that protect a character between double quotes. */
 static const char *unescape(struct arena *arena, const char *text)
 {
@@ -253,25 +209,52 @@ static const char *unescape(struct arena *arena, const char *text)
     return ret != NULL ? ret : "";
 }
 
-bool container_command(struct containers *all, const struct container_variable *variable,
-                       const char **ret)
+static void add_command(struct words *words, const char *value)
 {
-    struct arena *arena = all->notes->arena;
-    struct words words = {.all = all, .name = variable->name, .is_command = true};
-
-    *ret = "";
-    if (!has_value(all, variable))
-        return false;
-    const char *value = source_clean(arena, variable->value);
+    struct arena *arena = words->all->notes->arena;
     const char *inner = value;
     const size_t length = image_trim(&inner);
     const char *text = arena_text(arena, inner, length);
     const char quote = (char)(inner > value ? inner[-1] : ' ');
 
     /* A shell expands nothing between single quotes. Compose does, and a template anywhere. */
-    if (quote == '\'' && !all->is_compose && strstr(text, "{{") == NULL)
-        put(&words, text, strlen(text));
+    if (quote == '\'' && !words->all->is_compose && strstr(text, "{{") == NULL)
+        put(words, text, strlen(text));
     else
-        add_text(&words, quote == '"' ? unescape(arena, text) : text, 0);
-    return finish(&words, ret);
+        add_text(words, quote == '"' ? unescape(arena, text) : text, 0);
+}
+
+const char *container_value(struct containers *all, const struct container_variable *variable,
+                            enum image_role role)
+{
+    struct arena *arena = all->notes->arena;
+    struct words words = {.all = all, .name = variable->name, .is_command = image_is_command(role)};
+    const bool is_list = role == IMAGE_PEERS || role == IMAGE_ADDRESSES || role == IMAGE_TRACK;
+
+    if (variable->value == NULL) {
+        all->has_unresolved = true;
+        note_add(
+            all->notes, REVIEW_AT(all->place),
+            "%.64s is not converted, because it has no value in this file. In YAML, a value that "
+            "begins with # needs quotes.",
+            variable->name);
+        return "";
+    }
+    if (words.is_command)
+        add_command(&words, source_clean(arena, variable->value));
+    else
+        add_text(&words, source_clean(arena, variable->value), 0);
+    end_word(&words);
+    if (words.length > sizeof(words.text)) {
+        note_refuse(all->notes, &all->place, "%.64s is longer than 8 KiB", words.name);
+        return "";
+    }
+    const char *ret = words.length > 0 ? arena_text(arena, words.text, words.length - 1) : "";
+    /* The arguments of a command may be any text. */
+    const char *misprint = source_find_misprint(arena, ret, words.is_command ? 1 : UINT_MAX);
+
+    if (misprint != NULL)
+        note_refuse(all->notes, &all->place, "%.64s: %s", words.name, misprint);
+    /* The known entries of a list are still useful, unlike half of any other value. */
+    return !words.has_unknown || is_list ? ret : "";
 }

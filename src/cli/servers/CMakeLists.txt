@@ -1,4 +1,4 @@
 # SPDX-License-Identifier: MIT
 vg_library(servers
-  SOURCES dnsmasq.c dnsmasq_dhcp.c dnsmasq_dns.c dnsmasq_options.c ntpd.c running.c
+  SOURCES dnsmasq.c dnsmasq_options.c ntpd.c running.c
   LINK vg_conf vg_host)

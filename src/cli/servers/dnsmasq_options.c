@@ -224,20 +224,12 @@ static const struct known_option {
     {"conf-file", 'C', true, add_file},
     {"conf-dir", '7', true, add_directory},
 };
-#define KNOWN_COUNT ARRAY_SIZE(known)
 
-static const struct known_option *find_by_name(const char *name)
+/* Finds an option by its name, or by its letter if `name` is NULL. */
+static const struct known_option *find_option(const char *name, char letter)
 {
-    for (size_t i = 0; i < KNOWN_COUNT; i++)
-        if (strcmp(known[i].name, name) == 0)
-            return &known[i];
-    return NULL;
-}
-
-static const struct known_option *find_by_letter(char letter)
-{
-    for (size_t i = 0; i < KNOWN_COUNT; i++)
-        if (known[i].letter == letter)
+    for (size_t i = 0; i < ARRAY_SIZE(known); i++)
+        if (name != NULL ? strcmp(known[i].name, name) == 0 : known[i].letter == letter)
             return &known[i];
     return NULL;
 }
@@ -256,7 +248,7 @@ static void apply_option(struct reader *reader, const struct known_option *optio
 static void read_line(struct reader *reader, char *line)
 {
     line[strcspn(line, "#\r\n")] = '\0';
-    const struct known_option *option = find_by_name(trim(strsep(&line, "=")));
+    const struct known_option *option = find_option(trim(strsep(&line, "=")), 0);
 
     if (option != NULL && (line != NULL || !option->needs_value))
         apply_option(reader, option, line);
@@ -293,8 +285,7 @@ static const struct known_option *read_argument(struct reader *reader, char *wor
         return NULL;
     const bool is_long = word[1] == '-';
     char *value = word + 2;
-    const struct known_option *option =
-        is_long ? find_by_name(strsep(&value, "=")) : find_by_letter(word[1]);
+    const struct known_option *option = find_option(is_long ? strsep(&value, "=") : NULL, word[1]);
 
     if (option == NULL || (value == NULL && option->needs_value) || (!is_long && value[0] == '\0'))
         return option;

@@ -26,17 +26,18 @@
 
 #define BOOT_TARGET "multi-user.target"
 
-#define UNIT_TEXT                                                                             \
+#define UNIT_HEAD                                                                             \
     "# Written by 'vipgossip migrate'. At boot, vipgossipd waits for the units that\n"        \
     "# keepalived waited for. You may edit this file; 'vipgossip migrate back' deletes it.\n" \
     "[Unit]\n"                                                                                \
     "Description=vipgossip boot order, as with keepalived\n"                                  \
     "Documentation=man:vipgossip(8)\n"                                                        \
-    "Before=" UNIT_DAEMON "\n"                                                                \
-    "%s\n"                                                                                    \
-    "[Service]\n"                                                                             \
-    "Type=oneshot\n"                                                                          \
-    "SuccessExitStatus=SIGTERM\n"                                                             \
+    "Before=" UNIT_DAEMON "\n"
+#define UNIT_TAIL                 \
+    "\n"                          \
+    "[Service]\n"                 \
+    "Type=oneshot\n"              \
+    "SuccessExitStatus=SIGTERM\n" \
     "ExecStart=/bin/true\n"
 
 static const struct unit_file file = {UNIT_BOOT_ORDER, BOOT_TARGET};
@@ -53,7 +54,7 @@ struct order {
     json_t *later;    /* the units that start after vipgossipd */
     json_t *starters; /* the units that would start keepalived */
     json_t *seen;
-    FILE *settings;   /* the After= and Wants= lines */
+    FILE *text;       /* receives the After= and Wants= lines */
     char names[1024]; /* the units in those lines, for the message */
 };
 
@@ -95,9 +96,9 @@ static bool must_start(const struct order *order, const char *name)
 
 static void wait_for(struct order *order, const char *name)
 {
-    (void)fprintf(order->settings, "After=%s\n", name);
+    (void)fprintf(order->text, "After=%s\n", name);
     if (must_start(order, name))
-        (void)fprintf(order->settings, "Wants=%s\n", name);
+        (void)fprintf(order->text, "Wants=%s\n", name);
     (void)buffer_append_or_mark(order->names, sizeof(order->names), "%s%s",
                                 buffer_separator(order->names, ", "), name);
 }
@@ -122,8 +123,8 @@ static void add_predecessors(struct order *order, const struct unit *unit)
     }
 }
 
-/* Returns the After= and Wants= lines, which the caller frees, or NULL if memory is short. */
-static char *list_settings(struct order *order)
+/* Returns the text of the unit, which the caller frees, or NULL if memory is short. */
+static char *format_unit(struct order *order)
 {
     char *ret = NULL;
     size_t size = 0;
@@ -132,39 +133,21 @@ static char *list_settings(struct order *order)
     order->starters = json_object();
     order->seen = json_object();
     if (order->later != NULL && order->starters != NULL && order->seen != NULL)
-        order->settings = open_memstream(&ret, &size);
-    if (order->settings != NULL) {
+        order->text = open_memstream(&ret, &size);
+    if (order->text != NULL) {
+        (void)fputs(UNIT_HEAD, order->text);
         add_reachable(order->later, UNIT_DAEMON, precedes);
         add_reachable(order->later, BOOT_TARGET, precedes);
         add_reachable(order->starters, unit_get(&order->keepalived, "Id"), is_started_by);
         if (unit_has(&order->keepalived, "LoadState", "loaded"))
             add_predecessors(order, &order->keepalived);
-        (void)fclose(order->settings);
+        (void)fputs(UNIT_TAIL, order->text);
+        (void)fclose(order->text);
     }
     json_decref(order->later);
     json_decref(order->starters);
     json_decref(order->seen);
     return ret;
-}
-
-/* Returns the text of the unit, which the caller frees, or NULL if memory is short. */
-static char *format_unit(struct order *order)
-{
-    char *settings = list_settings(order);
-    char *ret = NULL;
-
-    if (settings != NULL && asprintf(&ret, UNIT_TEXT, settings) < 0)
-        ret = NULL;
-    free(settings);
-    return ret;
-}
-
-static void report_unit(const struct order *order, FILE *out)
-{
-    (void)fprintf(out,
-                  "Wrote " UNIT_FILE_DIRECTORY "/" UNIT_BOOT_ORDER
-                  ": like keepalived, vipgossipd waits at boot for %s.\n",
-                  order->names);
 }
 
 static bool write_unit(struct order *order, FILE *out, FILE *err)
@@ -178,7 +161,10 @@ static bool write_unit(struct order *order, FILE *out, FILE *err)
 
     free(text);
     if (is_needed && ret)
-        report_unit(order, out);
+        (void)fprintf(out,
+                      "Wrote " UNIT_FILE_DIRECTORY "/" UNIT_BOOT_ORDER
+                      ": like keepalived, vipgossipd waits at boot for %s.\n",
+                      order->names);
     return ret;
 }
 

@@ -44,16 +44,9 @@ struct fetch {
     void *arg;
 };
 
-/* A libcurl socket that the event loop watches. */
-struct polled_socket {
-    uv_poll_t poll;
-    curl_socket_t socket;
-    struct fetcher *fetcher;
-};
-
 static void on_watched_closed(uv_handle_t *handle)
 {
-    free(handle->data);
+    free(handle);
 }
 
 static void fetch_free(struct fetch *fetch)
@@ -117,13 +110,14 @@ static void on_timer(uv_timer_t *timer)
 
 static void on_poll(uv_poll_t *poll, int status, int events)
 {
-    const struct polled_socket *watched = poll->data;
+    uv_os_fd_t socket = CURL_SOCKET_BAD;
     int flags = 0;
 
     flags |= (events & UV_READABLE) != 0 ? CURL_CSELECT_IN : 0;
     flags |= (events & UV_WRITABLE) != 0 ? CURL_CSELECT_OUT : 0;
     flags |= status < 0 ? CURL_CSELECT_IN | CURL_CSELECT_OUT : 0; /* libcurl finds the error */
-    run_curl(watched->fetcher, watched->socket, flags);
+    (void)uv_fileno((uv_handle_t *)poll, &socket);
+    run_curl(poll->data, socket, flags);
 }
 
 static int on_timeout_wanted(CURLM *multi, long timeout_ms, void *arg)
@@ -138,18 +132,16 @@ static int on_timeout_wanted(CURLM *multi, long timeout_ms, void *arg)
     return 0;
 }
 
-static struct polled_socket *watch_socket(struct fetcher *fetcher, curl_socket_t socket)
+static uv_poll_t *watch_socket(struct fetcher *fetcher, curl_socket_t socket)
 {
-    struct polled_socket *watched = calloc(1, sizeof(*watched));
+    uv_poll_t *watched = calloc(1, sizeof(*watched));
 
-    if (watched == NULL || uv_poll_init_socket(fetcher->loop, &watched->poll, socket) != 0) {
+    if (watched == NULL || uv_poll_init_socket(fetcher->loop, watched, socket) != 0) {
         free(watched);
         return NULL;
     }
-    watched->poll.data = watched;
-    watched->socket = socket;
-    watched->fetcher = fetcher;
-    uv_unref((uv_handle_t *)&watched->poll); /* an abandoned request must not block exit */
+    watched->data = fetcher;
+    uv_unref((uv_handle_t *)watched); /* an abandoned request must not block exit */
     (void)curl_multi_assign(fetcher->multi, socket, watched);
     return watched;
 }
@@ -157,14 +149,14 @@ static struct polled_socket *watch_socket(struct fetcher *fetcher, curl_socket_t
 static int on_socket_wanted(CURL *easy, curl_socket_t socket, int what, void *arg, void *own)
 {
     struct fetcher *fetcher = arg;
-    struct polled_socket *watched = own;
+    uv_poll_t *watched = own;
     int events = 0;
 
     (void)easy;
     if (what == CURL_POLL_REMOVE) {
         if (watched != NULL) {
             (void)curl_multi_assign(fetcher->multi, socket, NULL);
-            uv_close((uv_handle_t *)&watched->poll, on_watched_closed);
+            uv_close((uv_handle_t *)watched, on_watched_closed);
         }
         return 0;
     }
@@ -174,7 +166,7 @@ static int on_socket_wanted(CURL *easy, curl_socket_t socket, int what, void *ar
         return -1;
     events |= what != CURL_POLL_OUT ? UV_READABLE : 0;
     events |= what != CURL_POLL_IN ? UV_WRITABLE : 0;
-    return uv_poll_start(&watched->poll, events, on_poll) == 0 ? 0 : -1;
+    return uv_poll_start(watched, events, on_poll) == 0 ? 0 : -1;
 }
 
 /* Passes each complete line to the `line` callback, and leaves the rest in the buffer. */

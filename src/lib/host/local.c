@@ -4,7 +4,6 @@
 #include "text/buffer.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static bool route_contains(const struct local_route *route, const struct conf_address *address)
 {

@@ -4,7 +4,6 @@
 #include "common/bits.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define SERVICES_EVERY_NS (120 * NS_PER_S)
 /* A service without a task may have been removed, and a proxy may refuse the events. */

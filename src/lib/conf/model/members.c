@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Manages the members of an open cluster, and matches configured settings to nodes by name. */
 #include "conf/members.h"
-#include "conf/environment.h"
 
 #include "common/name.h"
 

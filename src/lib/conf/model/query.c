@@ -5,9 +5,7 @@
 #include "common/bits.h"
 #include "common/number.h"
 #include "common/span.h"
-#include "conf/change.h"
 #include "conf/keywords.h"
-#include "conf/routed.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

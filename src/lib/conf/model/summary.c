@@ -18,19 +18,15 @@ struct summary {
     size_t size;
 };
 
-static const char *comma(const struct summary *summary)
-{
-    return summary->text[0] != '\0' ? ", " : "";
-}
-
 static void add_count(const struct summary *summary, uint64_t set, const char *noun,
                       const char *what)
 {
     const int count = __builtin_popcountll(set);
 
     if (count > 0)
-        (void)buffer_append_or_mark(summary->text, summary->size, "%s%d %s%s %s", comma(summary),
-                                    count, noun, count == 1 ? "" : "s", what);
+        (void)buffer_append_or_mark(summary->text, summary->size, "%s%d %s%s %s",
+                                    buffer_separator(summary->text, ", "), count, noun,
+                                    count == 1 ? "" : "s", what);
 }
 
 /* Hashes the values that are stored by node name, whatever their order: those of the VIP, or with
@@ -146,10 +142,12 @@ static void add_key(const struct summary *summary, const struct conf_keyword *ke
     }
     if (count == 1)
         (void)buffer_append_or_mark(summary->text, summary->size, "%s%s%s of %s %s changed",
-                                    comma(summary), noun[0], key->name, noun[1], name);
+                                    buffer_separator(summary->text, ", "), noun[0], key->name,
+                                    noun[1], name);
     else if (count > 1)
         (void)buffer_append_or_mark(summary->text, summary->size, "%s%s%s of %u %ss changed",
-                                    comma(summary), noun[0], key->name, count, noun[1]);
+                                    buffer_separator(summary->text, ", "), noun[0], key->name,
+                                    count, noun[1]);
 }
 
 /* Returns the checks of `conf` that `other` lacks. An edited check is in both. */
@@ -184,11 +182,12 @@ void conf_change_text(const struct conf_reload *reload, const struct conf_change
         if (key->section != CONF_SECTION_TOP)
             add_key(&summary, key);
         else if (!conf_change_is_same_value(reload, key, before, after))
-            (void)buffer_append_or_mark(text, size, "%s%s changed", comma(&summary), key->name);
+            (void)buffer_append_or_mark(text, size, "%s%s changed", buffer_separator(text, ", "),
+                                        key->name);
     if (change->nodes == 0 && hash_per_node_values(before, NULL, CONF_TYPE_COUNT) !=
                                   hash_per_node_values(after, NULL, CONF_TYPE_COUNT))
         (void)buffer_append_or_mark(text, size, "%ssettings of an absent node changed",
-                                    comma(&summary));
+                                    buffer_separator(text, ", "));
     if (text[0] == '\0')
         (void)snprintf(text, size, "same nodes, VIPs and checks");
 }

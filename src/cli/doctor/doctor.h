@@ -169,6 +169,12 @@ struct advice_text doctor_advise_setting(const struct doctor *doctor, const char
 #define DOCTOR_FILE_MAX 16384 /* bytes read per file */
 #define DOCTOR_PATH_MAX 512
 
+struct doctor_path {
+    char text[DOCTOR_PATH_MAX];
+};
+
+/* Returns an absolute path below the root, or "" if that would be too long. */
+struct doctor_path doctor_locate(const struct doctor *doctor, const char *path);
 /* Reads a file as a string, without its last newline. Returns false and "" if that fails. `format`
  * yields an absolute path. */
 bool doctor_read(const struct doctor *doctor, char *text, size_t size, const char *format, ...)
@@ -177,10 +183,9 @@ bool doctor_exists(const struct doctor *doctor, const char *path);
 /* Returns the number in a file, or -1. */
 long doctor_read_number(const struct doctor *doctor, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Copies the value of the last "KEY=value" line, or "". */
-void doctor_find_value(const char *text, const char *key, char *value, size_t size);
-/* The same, but leaves `value` alone and returns false if there is no such line. */
-bool doctor_update_value(const char *text, const char *key, char *value, size_t size);
+/* Copies the value of the last "KEY=value" line. If there is none, leaves `value` alone and returns
+ * false. */
+bool doctor_find_value(const char *text, const char *key, char *value, size_t size);
 /* Returns whether systemd would parse `value` as true. */
 bool doctor_is_yes(const char *value);
 /* Returns whether a file in the directory contains the whole word, and its path in `found`. */
@@ -284,6 +289,8 @@ bool doctor_has_family(const struct doctor *doctor, uint8_t family);
 /* Returns whether the interface has an IPv4 address that is not a VIP. If not, a VIP gets scope
  * host. */
 bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface);
+/* Returns the interface of this host that has the MAC address, or NULL. */
+const char *doctor_find_mac(const struct doctor *doctor, const uint8_t *mac);
 /* Returns whether this VIP address may be the host's own, in which case it must not be removed. */
 bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address);
 /* Returns the VIP that has the address, or NULL. */
@@ -294,8 +301,6 @@ const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
 bool doctor_is_silent_copy(const struct doctor *doctor, const struct kernel_address *address);
 /* Returns whether the daemon receives that node's heartbeats directly, so no probe is needed. */
 bool doctor_is_heard(const struct doctor *doctor, const char *name);
-/* Converts an interface name for sysctl(8): eth0.10 becomes eth0/10. */
-void doctor_sysctl_name(const char *interface, char name[static 16]);
 /* Reads vipgossipd.service; returns false if it is not installed. */
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
 bool doctor_has_systemd(const struct doctor *doctor);

@@ -183,21 +183,8 @@ static void say_unknown_node(const struct doctor *doctor, struct doctor_line *li
                   advice_configuration(doctor->status));
 }
 
-/* Returns whether the interface has an IPv4 address. VIPs do not count, because an isolated node
- * may have claimed them. */
-static bool has_ipv4(const struct doctor *doctor, unsigned ifindex)
-{
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
-
-        if (address->ifindex == ifindex && address->address.family == AF_INET &&
-            doctor_find_vip(doctor, &address->address) == NULL)
-            return true;
-    }
-    return false;
-}
-
-/* Guesses which interface has lost this node's address: the only one that is up without IPv4. */
+/* Guesses which interface has lost this node's address: the only one that is up without IPv4. VIPs
+ * do not count, because an isolated node may have claimed them. */
 static const struct kernel_link *find_interface_without_ipv4(const struct doctor *doctor)
 {
     const struct kernel_link *home = NULL;
@@ -205,7 +192,8 @@ static const struct kernel_link *find_interface_without_ipv4(const struct doctor
     for (size_t i = 0; i < doctor->host.link_count; i++) {
         const struct kernel_link *link = &doctor->host.links[i];
 
-        if (!link->ethernet || !link->up || link->master != 0 || has_ipv4(doctor, link->ifindex))
+        if (!link->ethernet || !link->up || link->master != 0 ||
+            doctor_has_own_ipv4(doctor, link->name))
             continue;
         if (home != NULL)
             return NULL;
@@ -267,11 +255,10 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_FAIL,
                    "another host (%s) also has this node's address (%s); it may be a clone", mac,
                    list);
-        char host[64];
-
-        (void)snprintf(host, sizeof(host), "the host with MAC address %s", mac);
-        doctor_remedy(line, "To fix this, %s, then give it an address and a name of its own",
-                      advice_disable(doctor->status, host).text);
+        doctor_remedy(
+            line, "To fix this, %s, then give it an address and a name of its own",
+            advice_disable(doctor->status, advice_format("the host with MAC address %s", mac).text)
+                .text);
         return;
     }
     if (is_here) {

@@ -313,8 +313,6 @@ static bool judge_proxy_arp(const struct doctor *doctor, struct doctor_line *lin
     return false;
 }
 
-#define NAMES_BYTES 256
-
 /* Returns the node that has this MAC address, or NULL. */
 static const char *node_of_mac(const struct doctor *doctor, const uint8_t *mac)
 {
@@ -348,30 +346,20 @@ static bool is_virtual_mac(const uint8_t *mac)
     return memcmp(mac, prefix, sizeof(prefix)) == 0;
 }
 
-/* Returns the local interface that has this MAC address, or NULL. */
-static const char *own_interface(const struct host *host, const uint8_t *mac)
+static struct advice_text describe_mac(const struct doctor *doctor, const uint8_t *mac)
 {
-    for (size_t i = 0; i < host->link_count; i++)
-        if (host->links[i].ethernet && memcmp(host->links[i].mac, mac, KERNEL_MAC_BYTES) == 0)
-            return host->links[i].name;
-    return NULL;
-}
-
-static void describe_mac(const struct doctor *doctor, const uint8_t *mac, char *text, size_t size)
-{
-    const char *interface = own_interface(&doctor->host, mac);
+    const char *interface = doctor_find_mac(doctor, mac);
     const char *node = node_of_mac(doctor, mac);
-    const char *mac_text = CONF_MAC_STRING(mac);
+    const char *text = CONF_MAC_STRING(mac);
 
     if (interface != NULL)
-        (void)snprintf(text, size, "%s of this host (%s)", interface, mac_text);
-    else if (node != NULL)
-        (void)snprintf(text, size, "%s (%s)", node, mac_text);
-    else if (is_virtual_mac(mac))
-        (void)snprintf(text, size, "%s (VRRP or CARP router %u)", mac_text,
-                       (unsigned)mac[KERNEL_MAC_BYTES - 1]);
-    else
-        (void)snprintf(text, size, "%s (not a known node)", mac_text);
+        return advice_format("%s of this host (%s)", interface, text);
+    if (node != NULL)
+        return advice_format("%s (%s)", node, text);
+    if (is_virtual_mac(mac))
+        return advice_format("%s (VRRP or CARP router %u)", text,
+                             (unsigned)mac[KERNEL_MAC_BYTES - 1]);
+    return advice_format("%s (not a known node)", text);
 }
 
 /* Returns whether all replies for the address come from nodes. A Linux host may reply on several
@@ -416,31 +404,30 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
     const struct conf_address *probed = &doctor->conf.addresses[address];
     const struct doctor_answer *answers[2];
     const char *text = CONF_ADDRESS_STRING(probed);
-    char one[NAMES_BYTES];
-    char other[NAMES_BYTES] = "this host";
 
     find_answers(&doctor->scan, address, answers);
     if (answers[0] == NULL)
         return;
-    describe_mac(doctor, answers[0]->mac, one, sizeof(one));
-    if (answers[1] != NULL)
-        describe_mac(doctor, answers[1]->mac, other, sizeof(other));
-    if ((answers[1] != NULL || host_answers_for(doctor, probed)) &&
-        only_nodes_replied(doctor, probed)) {
+    const struct advice_text one = describe_mac(doctor, answers[0]->mac);
+    const bool is_shared = answers[1] != NULL || host_answers_for(doctor, probed);
+
+    if (is_shared && only_nodes_replied(doctor, probed)) {
         doctor_say(line, DOCTOR_OK, "only nodes answer for %s", text);
-    } else if (answers[1] != NULL || host_answers_for(doctor, probed)) {
-        doctor_say(line, DOCTOR_FAIL, "%s is in use on both %s and %s", text, other, one);
+    } else if (is_shared) {
+        doctor_say(line, DOCTOR_FAIL, "%s is in use on both %s and %s", text,
+                   answers[1] != NULL ? describe_mac(doctor, answers[1]->mac).text : "this host",
+                   one.text);
         doctor_remedy(line, ADVICE_COMPARE_MAC);
     } else if (is_mac_of_vip(doctor, probed, answers[0]->mac)) {
         doctor_say(line, DOCTOR_OK, "%s replies from its virtual MAC address", text);
     } else if (node_of_mac(doctor, answers[0]->mac) == NULL) {
-        doctor_say(line, DOCTOR_WARN, "%s is in use on %s", text, one);
+        doctor_say(line, DOCTOR_WARN, "%s is in use on %s", text, one.text);
         if (snapshot_is_migrating(doctor->status, NULL))
             doctor_remedy_migrate(doctor, line);
         else
             doctor_remedy(line, ADVICE_COMPARE_MAC);
     } else {
-        doctor_say(line, DOCTOR_OK, "%s answers for %s", one, text);
+        doctor_say(line, DOCTOR_OK, "%s answers for %s", one.text, text);
     }
 }
 

@@ -5,12 +5,12 @@
 #include "common/array.h"
 #include "common/number.h"
 #include "host/installed.h"
+#include "text/buffer.h"
 #include "text/textfile.h"
 
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <linux/rtnetlink.h>
 #include <stdarg.h>
@@ -20,17 +20,15 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define BLANKS    " \t"
+#define SYSTEMCTL "/usr/bin/systemctl"
 #define FILES_MAX 256 /* files searched per directory */
 
-/* Opens a path below the root. O_NONBLOCK keeps a named pipe without a writer from blocking. */
-static int open_below(const struct doctor *doctor, const char *path, int flags)
+struct doctor_path doctor_locate(const struct doctor *doctor, const char *path)
 {
-    char whole[DOCTOR_PATH_MAX];
+    struct doctor_path ret = {""};
 
-    if (snprintf(whole, sizeof(whole), "%s%s", doctor->root, path) >= (int)sizeof(whole))
-        return -1;
-    return open(whole, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY | flags);
+    (void)buffer_append_whole(ret.text, sizeof(ret.text), "%s%s", doctor->root, path);
+    return ret;
 }
 
 bool doctor_read(const struct doctor *doctor, char *text, size_t size, const char *format, ...)
@@ -41,14 +39,8 @@ bool doctor_read(const struct doctor *doctor, char *text, size_t size, const cha
     va_start(arguments, format);
     (void)vsnprintf(path, sizeof(path), format, arguments);
     va_end(arguments);
-    const int fd = open_below(doctor, path, 0);
+    const ssize_t length = textfile_read(doctor_locate(doctor, path).text, 0, text, size);
 
-    text[0] = '\0';
-    if (fd < 0)
-        return false;
-    const ssize_t length = textfile_read_fd(fd, text, size);
-
-    (void)close(fd);
     if (length > 0 && text[length - 1] == '\n')
         text[length - 1] = '\0';
     return length >= 0;
@@ -56,10 +48,7 @@ bool doctor_read(const struct doctor *doctor, char *text, size_t size, const cha
 
 bool doctor_exists(const struct doctor *doctor, const char *path)
 {
-    char whole[DOCTOR_PATH_MAX];
-
-    return snprintf(whole, sizeof(whole), "%s%s", doctor->root, path) < (int)sizeof(whole) &&
-           access(whole, F_OK) == 0;
+    return access(doctor_locate(doctor, path).text, F_OK) == 0;
 }
 
 long doctor_read_number(const struct doctor *doctor, const char *format, ...)
@@ -78,43 +67,24 @@ long doctor_read_number(const struct doctor *doctor, const char *format, ...)
     return number_next(&rest, 10, &number) && number <= LONG_MAX ? (long)number : -1;
 }
 
-/* Returns the value if the line assigns `key`, or NULL. */
-static const char *value_of(const char *line, const char *key)
-{
-    const size_t length = strlen(key);
-
-    line += strspn(line, BLANKS);
-    if (strncmp(line, key, length) != 0)
-        return NULL;
-    line += length + strspn(line + length, BLANKS);
-    return *line == '=' ? line + 1 + strspn(line + 1, BLANKS) : NULL;
-}
-
-bool doctor_update_value(const char *text, const char *key, char *value, size_t size)
+bool doctor_find_value(const char *text, const char *key, char *value, size_t size)
 {
     bool is_set = false;
 
     for (const char *line = text; line != NULL; line = strchr(line, '\n')) {
-        const char *found;
-        size_t length;
-
         line += *line == '\n' ? 1 : 0;
-        found = value_of(line, key);
-        length = found != NULL ? strcspn(found, "\r\n") : 0;
+        const char *found = unit_value_of(line, key);
 
-        while (length > 0 && strchr(BLANKS, found[length - 1]) != NULL)
+        if (found == NULL)
+            continue;
+        size_t length = strcspn(found, "\r\n");
+
+        while (length > 0 && isblank((unsigned char)found[length - 1]))
             length--;
-        if (found != NULL)
-            (void)snprintf(value, size, "%.*s", (int)length, found);
-        is_set |= found != NULL;
+        (void)snprintf(value, size, "%.*s", (int)length, found);
+        is_set = true;
     }
     return is_set;
-}
-
-void doctor_find_value(const char *text, const char *key, char *value, size_t size)
-{
-    value[0] = '\0';
-    (void)doctor_update_value(text, key, value, size);
 }
 
 bool doctor_is_yes(const char *value)
@@ -147,24 +117,18 @@ bool doctor_file_mentions(const struct doctor *doctor, const char *path, const c
 bool doctor_mentions(const struct doctor *doctor, const char *directory, const char *word,
                      char found[static DOCTOR_PATH_MAX])
 {
-    const int fd = open_below(doctor, directory, O_DIRECTORY);
-    DIR *listing = fd < 0 ? NULL : fdopendir(fd);
-    const struct dirent *entry;
+    DIR *listing = opendir(doctor_locate(doctor, directory).text);
     bool mentions = false;
 
-    if (listing == NULL) {
-        if (fd >= 0)
-            (void)close(fd);
+    if (listing == NULL)
         return false;
-    }
     for (unsigned files = 0; files < FILES_MAX && !mentions; files++) {
-        entry = readdir(listing);
+        const struct dirent *entry = readdir(listing);
+
         if (entry == NULL)
             break;
-        if (entry->d_name[0] == '.')
-            continue;
         (void)snprintf(found, DOCTOR_PATH_MAX, "%s/%s", directory, entry->d_name);
-        mentions = doctor_file_mentions(doctor, found, word);
+        mentions = entry->d_name[0] != '.' && doctor_file_mentions(doctor, found, word);
     }
     (void)closedir(listing);
     return mentions;
@@ -234,6 +198,15 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
     return false;
 }
 
+const char *doctor_find_mac(const struct doctor *doctor, const uint8_t *mac)
+{
+    for (size_t i = 0; i < doctor->host.link_count; i++)
+        if (doctor->host.links[i].ethernet &&
+            memcmp(doctor->host.links[i].mac, mac, KERNEL_MAC_BYTES) == 0)
+            return doctor->host.links[i].name;
+    return NULL;
+}
+
 /* Heuristic: an address that a program added is either listed after the host's primary address, or
  * is a /32 or /128. */
 bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address)
@@ -295,13 +268,6 @@ bool doctor_is_heard(const struct doctor *doctor, const char *name)
     return node->state == NODE_IS_ALIVE && snapshot_equals(node->path, "direct");
 }
 
-void doctor_sysctl_name(const char *interface, char name[static 16])
-{
-    (void)snprintf(name, 16, "%s", interface);
-    for (char *dot = strchr(name, '.'); dot != NULL; dot = strchr(dot, '.'))
-        *dot = '/';
-}
-
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
 {
     const char *path = installed_find_unit(doctor->root);
@@ -323,17 +289,9 @@ bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit)
     return doctor_exists(doctor, path);
 }
 
-static const char *find_systemctl(const struct doctor *doctor, char ret[static DOCTOR_PATH_MAX])
-{
-    (void)snprintf(ret, DOCTOR_PATH_MAX, "%s/usr/bin/systemctl", doctor->root);
-    return ret;
-}
-
 struct unit doctor_show_unit(const struct doctor *doctor, const char *name)
 {
-    char path[DOCTOR_PATH_MAX];
-
-    return unit_show_with(find_systemctl(doctor, path), name);
+    return unit_show_with(doctor_locate(doctor, SYSTEMCTL).text, name);
 }
 
 bool doctor_has_unit(const struct doctor *doctor, const char *name)
@@ -349,10 +307,9 @@ bool doctor_has_unit(const struct doctor *doctor, const char *name)
 
 const char *doctor_keepalived_unit(const struct doctor *doctor)
 {
-    char path[DOCTOR_PATH_MAX];
-
-    return doctor_has_systemd(doctor) ? unit_choose_keepalived(find_systemctl(doctor, path))
-                                      : UNIT_KEEPALIVED;
+    return doctor_has_systemd(doctor)
+               ? unit_choose_keepalived(doctor_locate(doctor, SYSTEMCTL).text)
+               : UNIT_KEEPALIVED;
 }
 
 const char *doctor_plural(unsigned count)

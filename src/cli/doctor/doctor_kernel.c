@@ -55,10 +55,9 @@ static bool unit_grants_capabilities(const struct doctor *doctor)
     char unit[DOCTOR_FILE_MAX];
     char value[256];
 
-    if (!doctor_read_unit(doctor, unit, sizeof(unit)))
-        return false;
-    doctor_find_value(unit, "AmbientCapabilities", value, sizeof(value));
-    return strstr(value, "CAP_NET_ADMIN") != NULL && strstr(value, "CAP_NET_RAW") != NULL;
+    return doctor_read_unit(doctor, unit, sizeof(unit)) &&
+           doctor_find_value(unit, "AmbientCapabilities", value, sizeof(value)) &&
+           strstr(value, "CAP_NET_ADMIN") != NULL && strstr(value, "CAP_NET_RAW") != NULL;
 }
 
 void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)

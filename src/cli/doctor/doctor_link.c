@@ -357,22 +357,19 @@ void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
 static bool networkd_spares_foreign(const struct doctor *doctor, const char *state, char *file,
                                     size_t size)
 {
-    char dropins[2048];
+    char dropins[2048] = "";
     char all[2048 + DOCTOR_PATH_MAX];
     char text[DOCTOR_FILE_MAX];
-    char value[32];
     char kept[32] = "";
     char *rest = NULL;
 
-    doctor_find_value(state, "NETWORK_FILE", file, size);
-    doctor_find_value(state, "NETWORK_FILE_DROPINS", dropins, sizeof(dropins));
+    (void)doctor_find_value(state, "NETWORK_FILE", file, size);
+    (void)doctor_find_value(state, "NETWORK_FILE_DROPINS", dropins, sizeof(dropins));
     (void)snprintf(all, sizeof(all), "%s %s", file, dropins);
     for (char *path = strtok_r(all, " \"", &rest); path != NULL;
          path = strtok_r(NULL, " \"", &rest)) {
         (void)doctor_read(doctor, text, sizeof(text), "%s", path);
-        doctor_find_value(text, "KeepConfiguration", value, sizeof(value));
-        if (value[0] != '\0')
-            memcpy(kept, value, sizeof(kept));
+        (void)doctor_find_value(text, "KeepConfiguration", kept, sizeof(kept));
     }
     return doctor_is_yes(kept);
 }
@@ -383,12 +380,11 @@ static bool check_networkd(const struct doctor *doctor, const struct kernel_link
 {
     char state[4096];
     char value[32];
-    char file[256];
+    char file[256] = "";
 
-    if (!doctor_read(doctor, state, sizeof(state), "/run/systemd/netif/links/%u", link->ifindex))
-        return false;
-    doctor_find_value(state, "ADMIN_STATE", value, sizeof(value));
-    if (strcmp(value, "configured") != 0 && strcmp(value, "configuring") != 0)
+    if (!doctor_read(doctor, state, sizeof(state), "/run/systemd/netif/links/%u", link->ifindex) ||
+        !doctor_find_value(state, "ADMIN_STATE", value, sizeof(value)) ||
+        (strcmp(value, "configured") != 0 && strcmp(value, "configuring") != 0))
         return false;
     if (networkd_spares_foreign(doctor, state, file, sizeof(file))) {
         doctor_say(line, DOCTOR_OK, "systemd-networkd manages %s and keeps foreign addresses",
@@ -413,10 +409,9 @@ static bool check_network_manager(const struct doctor *doctor, const struct kern
     char state[4096];
     char uuid[64];
 
-    if (!doctor_read(doctor, state, sizeof(state), "/run/NetworkManager/devices/%u", link->ifindex))
-        return false;
-    doctor_find_value(state, "connection-uuid", uuid, sizeof(uuid));
-    if (uuid[0] == '\0')
+    if (!doctor_read(doctor, state, sizeof(state), "/run/NetworkManager/devices/%u",
+                     link->ifindex) ||
+        !doctor_find_value(state, "connection-uuid", uuid, sizeof(uuid)) || uuid[0] == '\0')
         return false;
     doctor_say(line, DOCTOR_WARN,
                "NetworkManager manages %s, and reapplying its connection briefly removes the VIPs",
@@ -430,20 +425,17 @@ static void check_managers(const struct doctor *doctor, const char *name, struct
 {
     const struct kernel_link *link = host_find_link_named(&doctor->host, name);
     char state[4096];
+    char value[64];
 
     if (link == NULL)
         return;
     bool found = check_networkd(doctor, link, line);
     found = check_network_manager(doctor, link, line) || found;
-    if (doctor_read(doctor, state, sizeof(state), "/run/network/ifstate")) {
-        char value[64];
-
-        doctor_find_value(state, name, value, sizeof(value));
-        if (value[0] != '\0') {
-            doctor_say(line, DOCTOR_OK, "ifupdown manages %s; 'ifdown %s' also removes the VIPs",
-                       name, name);
-            found = true;
-        }
+    if (doctor_read(doctor, state, sizeof(state), "/run/network/ifstate") &&
+        doctor_find_value(state, name, value, sizeof(value)) && value[0] != '\0') {
+        doctor_say(line, DOCTOR_OK, "ifupdown manages %s; 'ifdown %s' also removes the VIPs", name,
+                   name);
+        found = true;
     }
     if (doctor_find_process(doctor, "dhcpcd") != 0) {
         doctor_say(line, DOCTOR_OK, "dhcpcd is running, and removes only its own addresses");

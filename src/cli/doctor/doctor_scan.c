@@ -322,14 +322,6 @@ static void probe_vips(struct session *session)
     session->doctor->scan.probed_count = count;
 }
 
-static bool is_own_mac(const struct doctor *doctor, const uint8_t mac[static KERNEL_MAC_BYTES])
-{
-    for (size_t i = 0; i < doctor->host.link_count; i++)
-        if (memcmp(doctor->host.links[i].mac, mac, KERNEL_MAC_BYTES) == 0)
-            return true;
-    return false;
-}
-
 static void note_arp(struct doctor *doctor, const struct conf_address *sender,
                      const uint8_t mac[static KERNEL_MAC_BYTES])
 {
@@ -337,7 +329,7 @@ static void note_arp(struct doctor *doctor, const struct conf_address *sender,
 
     doctor_proxy_note(scan, sender, mac);
     if (doctor->self >= 0 && conf_node_has_address(&doctor->conf.nodes[doctor->self], sender) &&
-        !is_own_mac(doctor, mac)) {
+        doctor_find_mac(doctor, mac) == NULL) {
         scan->has_duplicate = true;
         memcpy(scan->duplicate_mac, mac, KERNEL_MAC_BYTES);
     }

@@ -12,6 +12,21 @@
 
 #define IPV4_CONF "/proc/sys/net/ipv4/conf/%s/%s"
 
+struct sysctl_name {
+    char text[16];
+};
+
+/* Converts an interface name for sysctl(8): eth0.10 becomes eth0/10. */
+static struct sysctl_name sysctl_name(const char *interface)
+{
+    struct sysctl_name ret;
+
+    (void)snprintf(ret.text, sizeof(ret.text), "%s", interface);
+    for (char *dot = strchr(ret.text, '.'); dot != NULL; dot = strchr(dot, '.'))
+        *dot = '/';
+    return ret;
+}
+
 /* Returns the effective value, the larger of the interface's and "all"; -1 if unreadable. */
 static long read_sysctl(const struct doctor *doctor, const char *interface, const char *name)
 {
@@ -113,11 +128,9 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
                              struct doctor_line *line)
 {
     const long value = read_sysctl(doctor, interface, "arp_ignore");
-    char name[16];
 
     if (say_routed(interface, line))
         return;
-    doctor_sysctl_name(interface, name);
     if (value < 0) {
         doctor_say(line, DOCTOR_SKIP, "cannot read arp_ignore of %s", interface);
     } else if (value >= 8 || (value == 3 && has_scope_host(doctor, interface)) ||
@@ -128,7 +141,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
         doctor_remedy(line,
                       "Run 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
                       "net.ipv4.conf.all.arp_ignore=0', and correct the setting in /etc/sysctl.d",
-                      name);
+                      sysctl_name(interface).text);
     } else {
         doctor_say(line, DOCTOR_OK, "%ld on %s: ARP requests for a VIP are answered", value,
                    interface);
@@ -141,7 +154,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
         doctor_remedy(line,
                       "Run 'sysctl -w net.ipv4.conf.%s.drop_gratuitous_arp=0 "
                       "net.ipv4.conf.all.drop_gratuitous_arp=0'",
-                      name);
+                      sysctl_name(interface).text);
     }
 }
 
@@ -175,16 +188,15 @@ static void visit_neighbours(const struct doctor *doctor, const char *interface,
         const struct local_route *route = &doctor->host.routes[i];
         const struct conf_vip *vip = find_vip_in_network(doctor, interface, route);
         const struct kernel_link *other = host_find_link(&doctor->host, route->ifindex);
-        char name[16];
 
         if (route->network.family != AF_INET || vip == NULL || other == NULL || !other->ethernet ||
             read_sysctl(doctor, other->name, "arp_ignore") != 0)
             continue;
-        doctor_sysctl_name(other->name, name);
         doctor_say(line, DOCTOR_OK,
                    "%s also answers for VIP %s; 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
                    "net.ipv4.conf.%s.arp_announce=2' would leave that to %s",
-                   other->name, vip->name, name, name, interface);
+                   other->name, vip->name, sysctl_name(other->name).text,
+                   sysctl_name(other->name).text, interface);
     }
 }
 
@@ -244,7 +256,6 @@ static void visit_rp_filter(const struct doctor *doctor, const char *interface,
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
     const unsigned way_out = doctor->host.default_ifindex_ipv4;
     const struct kernel_link *out = host_find_link(&doctor->host, way_out);
-    char name[16];
 
     if (say_routed(interface, line))
         return;
@@ -256,12 +267,12 @@ static void visit_rp_filter(const struct doctor *doctor, const char *interface,
         doctor_say(line, DOCTOR_OK, "%ld on %s: VIP traffic is not dropped", value, interface);
         return;
     }
-    doctor_sysctl_name(interface, name);
     doctor_say(line, DOCTOR_WARN,
                "rp_filter of %s is strict and the default route uses %s, so packets from remote "
                "clients on %s are dropped",
                interface, out->name, interface);
-    doctor_remedy(line, "Run 'sysctl -w net.ipv4.conf.%s.rp_filter=2'", name);
+    doctor_remedy(line, "Run 'sysctl -w net.ipv4.conf.%s.rp_filter=2'",
+                  sysctl_name(interface).text);
 }
 
 void doctor_rp_filter(const struct doctor *doctor, struct doctor_line *line)
@@ -298,15 +309,14 @@ static void visit_ipv6(const struct doctor *doctor, const char *interface, struc
 {
     const long disabled =
         doctor_read_number(doctor, "/proc/sys/net/ipv6/conf/%s/disable_ipv6", interface);
-    char name[16];
 
     if (disabled == 0) {
         doctor_say(line, DOCTOR_OK, "IPv6 is enabled on %s", interface);
         return;
     }
-    doctor_sysctl_name(interface, name);
     doctor_say(line, DOCTOR_FAIL, "IPv6 is disabled on %s, so the VIP cannot be added", interface);
-    doctor_remedy(line, "Run 'sysctl -w net.ipv6.conf.%s.disable_ipv6=0'", name);
+    doctor_remedy(line, "Run 'sysctl -w net.ipv6.conf.%s.disable_ipv6=0'",
+                  sysctl_name(interface).text);
 }
 
 void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)

@@ -108,9 +108,8 @@ static void note_missing_rule(const struct doctor *doctor, const char *unit,
 static void say_missing_rules(const struct doctor *doctor, const char *missing,
                               struct doctor_line *line)
 {
-    char rules[DOCTOR_PATH_MAX];
+    const struct doctor_path rules = doctor_locate(doctor, POLKIT_RULES_DIR);
 
-    (void)snprintf(rules, sizeof(rules), "%s" POLKIT_RULES_DIR, doctor->root);
     if (has_polkit_without_rules(doctor)) {
         doctor_say(line, DOCTOR_FAIL,
                    "'service' cannot work with polkit 0.105, which has no rules for single units "
@@ -123,7 +122,7 @@ static void say_missing_rules(const struct doctor *doctor, const char *missing,
                    missing);
         doctor_remedy(line, "Run 'apt install polkitd', then %s again",
                       doctor_quote(doctor, RUN_DOCTOR).text);
-    } else if (access(rules, F_OK) == 0 && access(rules, R_OK) < 0) {
+    } else if (access(rules.text, F_OK) == 0 && access(rules.text, R_OK) < 0) {
         doctor_say(line, DOCTOR_SKIP, "only root can check whether polkit lets vipgossipd start %s",
                    missing);
     } else {

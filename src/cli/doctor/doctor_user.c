@@ -141,11 +141,9 @@ static void say_group(const struct doctor *doctor, const struct group *group,
 
 void doctor_groups(const struct doctor *doctor, struct doctor_line *line)
 {
-    char path[DOCTOR_PATH_MAX];
+    FILE *file = fopen(doctor_locate(doctor, "/etc/group").text, "re");
     const struct group *group;
 
-    (void)snprintf(path, sizeof(path), "%s/etc/group", doctor->root);
-    FILE *file = fopen(path, "re");
     while (file != NULL && (group = fgetgrent(file)) != NULL)
         if (lists_user(group) && strcmp(group->gr_name, PRIVILEGE_GROUP) != 0)
             say_group(doctor, group, line);

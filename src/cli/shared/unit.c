@@ -137,16 +137,15 @@ bool unit_next_word(const char **at, struct unit_word *ret)
     return true;
 }
 
-/* Returns the value if the line assigns one to `key`, or NULL. */
-static const char *value_of(const char *line, const char *key)
+const char *unit_value_of(const char *line, const char *key)
 {
-    const char *at = line + strspn(line, BLANKS);
+    const char *at = line + strspn(line, " \t");
 
     if (strncmp(at, key, strlen(key)) != 0)
         return NULL;
     at += strlen(key);
-    at += strspn(at, BLANKS);
-    return *at == '=' ? at + 1 : NULL;
+    at += strspn(at, " \t");
+    return *at == '=' ? at + 1 + strspn(at + 1, " \t") : NULL;
 }
 
 /* Reads a line, joined with the lines that continue it. Returns false at the end of the file. */
@@ -173,7 +172,7 @@ bool unit_read_setting(const char *path, const char *key, struct unit_word *ret)
     if (file == NULL)
         return false;
     while (read_line(file, line)) {
-        const char *value = value_of(line, key);
+        const char *value = unit_value_of(line, key);
 
         if (value != NULL)
             is_set = unit_next_word(&value, ret);
@@ -192,7 +191,7 @@ static bool file_lists(const char *path, const char *key, const struct unit *oth
     if (file == NULL)
         return false;
     while (!ret && read_line(file, line)) {
-        const char *value = value_of(line, key);
+        const char *value = unit_value_of(line, key);
 
         EACH_UNIT_WORD (name, value != NULL ? value : "")
             ret |= unit_has(other, "Names", name.text);

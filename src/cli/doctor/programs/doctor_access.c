@@ -29,22 +29,20 @@
 static void read_setting(const struct doctor *doctor, const char *key, char ret[static VALUE_MAX])
 {
     char text[DOCTOR_FILE_MAX];
-    char pattern[DOCTOR_PATH_MAX];
     const char *deciding = "";
     glob_t found = {0};
 
     ret[0] = '\0';
     if (doctor->status->container || !doctor_read_unit(doctor, text, sizeof(text)))
         return;
-    doctor_find_value(text, key, ret, VALUE_MAX);
-    (void)snprintf(pattern, sizeof(pattern), "%s" DROP_INS, doctor->root);
-    (void)glob(pattern, GLOB_BRACE, NULL, &found);
+    (void)doctor_find_value(text, key, ret, VALUE_MAX);
+    (void)glob(doctor_locate(doctor, DROP_INS).text, GLOB_BRACE, NULL, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const char *path = found.gl_pathv[i] + strlen(doctor->root);
 
         if (strcmp(basename(path), deciding) >= 0 &&
             doctor_read(doctor, text, sizeof(text), "%s", path) &&
-            doctor_update_value(text, key, ret, VALUE_MAX))
+            doctor_find_value(text, key, ret, VALUE_MAX))
             deciding = basename(path);
     }
     globfree(&found);
@@ -60,11 +58,9 @@ static bool has_setting(const struct doctor *doctor, const char *key)
 
 static bool find_user(const struct doctor *doctor, const char *name, struct passwd *ret)
 {
-    char path[DOCTOR_PATH_MAX];
+    FILE *file = fopen(doctor_locate(doctor, "/etc/passwd").text, "re");
     const struct passwd *entry;
 
-    (void)snprintf(path, sizeof(path), "%s/etc/passwd", doctor->root);
-    FILE *file = fopen(path, "re");
     if (file == NULL)
         return false;
     do {

@@ -66,7 +66,8 @@ static void test_words_are_found_whole_in_the_files_of_a_directory(void **state)
     assert_true(doctor_mentions(&patient->doctor, "/etc/x", "10.0.0.100", found));
     assert_string_equal(found, "/etc/x/b");
     assert_false(doctor_mentions(&patient->doctor, "/etc/nowhere", "10.0.0.100", found));
-    doctor_find_value("[Service]\nUserX=a\nUser=b\r\n", "User", value, sizeof(value));
+    assert_true(doctor_find_value("[Service]\nUserX=a\nUser=b\r\n", "User", value, sizeof(value)));
+    assert_false(doctor_find_value("UserX=a\n", "User", value, sizeof(value)));
     assert_string_equal(value, "b");
 }
 

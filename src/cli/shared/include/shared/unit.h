@@ -52,6 +52,8 @@ bool unit_next_word(const char **at, struct unit_word *ret);
 #define EACH_UNIT_WORD(word, list) \
     for (const char *word##_rest = (list); unit_next_word(&word##_rest, &(word));)
 
+/* Returns where the value begins if a line such as "KEY = value" assigns one to `key`, or NULL. */
+const char *unit_value_of(const char *line, const char *key);
 /* Reads what a file assigns to `key` last. Returns false if the file has no such line. */
 bool unit_read_setting(const char *path, const char *key, struct unit_word *ret);
 

@@ -132,6 +132,17 @@ struct doctor {
     struct problems problems; /* the problems found in `status` */
 };
 
+/* A host that could not be read has no array of addresses. */
+#define EACH_HOST_ADDRESS(address, of)                                                     \
+    for (const struct kernel_address *(address) = (of)->host.addresses;                    \
+         (address) != NULL && (address) < (of)->host.addresses + (of)->host.address_count; \
+         (address)++)
+#define EACH_CONF_VIP(vip, of) \
+    SNAPSHOT_EACH (struct conf_vip, vip, (of)->conf.vips, (of)->conf.vip_count)
+#define EACH_VIP_ADDRESS(address, of, vip)                                                    \
+    SNAPSHOT_EACH (struct conf_address, address, (of)->conf.addresses + (vip)->address_first, \
+                   (vip)->address_count)
+
 /* --- findings, doctor_finding.c --- */
 
 /* Adds a finding. It replaces less severe findings, and is appended to equally severe ones. */

@@ -71,8 +71,8 @@ static bool is_answered_elsewhere(const struct doctor *doctor, const struct conf
  * the wait can therefore cause an outage, and gains nothing while other hosts have the VIPs. */
 static const char *advise_way_out(const struct doctor *doctor)
 {
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++)
-        if (!is_answered_elsewhere(doctor, &doctor->conf.vips[i]))
+    EACH_CONF_VIP (vip, doctor)
+        if (!is_answered_elsewhere(doctor, vip))
             return ". If no other host serves the VIP, and your service is ready on this host, end "
                    "the wait with 'systemctl stop " UNIT_BOOT_ORDER "'";
     return "";

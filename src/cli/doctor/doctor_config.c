@@ -223,8 +223,8 @@ static void say_no_address(const struct doctor *doctor, struct doctor_line *line
         doctor_say(line, DOCTOR_SKIP, "this node has no usable address yet");
         return;
     }
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        if (doctor_is_own_address(doctor, &doctor->host.addresses[i])) {
+    EACH_HOST_ADDRESS (own, doctor) {
+        if (doctor_is_own_address(doctor, own)) {
             doctor_say(line, DOCTOR_FAIL, "this host's only address in the network is a VIP");
             doctor_remedy(line, "Give the VIP an unused address");
             return;

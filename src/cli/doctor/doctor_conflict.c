@@ -159,9 +159,7 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
 
     (void)doctor_read(doctor, release, sizeof(release), "/proc/sys/kernel/osrelease");
     const bool has_mark = kernel_release_has_mark(release);
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
-
+    EACH_HOST_ADDRESS (address, doctor) {
         if (doctor_find_vip(doctor, &address->address) == NULL)
             continue;
         if (doctor_is_silent_copy(doctor, address))
@@ -255,15 +253,9 @@ struct proxy_samples doctor_proxy_samples(const struct doctor *doctor,
 
 const struct conf_address *doctor_proxy_choose(struct doctor *doctor)
 {
-    const struct conf *conf = &doctor->conf;
-
-    for (unsigned i = 0; i < conf->vip_count; i++) {
-        const struct conf_vip *vip = &conf->vips[i];
-
-        for (unsigned j = 0; foreign_mac(doctor, vip) != NULL && j < vip->address_count; j++) {
-            const struct conf_address *address = &conf->addresses[vip->address_first + j];
-
-            if (address->family != AF_INET)
+    EACH_CONF_VIP (vip, doctor) {
+        EACH_VIP_ADDRESS (address, doctor, vip) {
+            if (address->family != AF_INET || foreign_mac(doctor, vip) == NULL)
                 continue;
             doctor->scan.unused = doctor_proxy_samples(doctor, address);
             return address;
@@ -294,16 +286,14 @@ static bool is_proxy(const struct doctor_scan *scan, const char *mac)
  * addresses. */
 static bool judge_proxy_arp(const struct doctor *doctor, struct doctor_line *line)
 {
-    const struct conf *conf = &doctor->conf;
-
-    for (unsigned i = 0; i < conf->vip_count; i++) {
-        const char *mac = foreign_mac(doctor, &conf->vips[i]);
+    EACH_CONF_VIP (vip, doctor) {
+        const char *mac = foreign_mac(doctor, vip);
 
         if (mac == NULL || !is_proxy(&doctor->scan, mac))
             continue;
         doctor_say(line, DOCTOR_FAIL,
                    "%s answers for VIP %s and for unused addresses, so it has proxy ARP enabled",
-                   mac, conf->vips[i].name);
+                   mac, vip->name);
         doctor_remedy(line,
                       "Run 'sysctl net.ipv4.conf.all.proxy_arp=0 net.ipv4.conf.eth0.proxy_arp=0' "
                       "on the host with MAC address %s (replace eth0 with its interface)",
@@ -331,9 +321,8 @@ static const char *node_of_mac(const struct doctor *doctor, const uint8_t *mac)
 /* Returns whether this host answers for the address, whoever added it. */
 static bool host_answers_for(const struct doctor *doctor, const struct conf_address *address)
 {
-    for (size_t i = 0; i < doctor->host.address_count; i++)
-        if (conf_address_equal(&doctor->host.addresses[i].address, address) &&
-            !doctor_is_silent_copy(doctor, &doctor->host.addresses[i]))
+    EACH_HOST_ADDRESS (own, doctor)
+        if (conf_address_equal(&own->address, address) && !doctor_is_silent_copy(doctor, own))
             return true;
     return false;
 }

@@ -188,13 +188,11 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
 {
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
 
-    for (size_t i = 0; link != NULL && i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
-
-        if (address->ifindex == link->ifindex && address->address.family == AF_INET &&
-            address->scope < RT_SCOPE_HOST && doctor_find_vip(doctor, &address->address) == NULL)
+    EACH_HOST_ADDRESS (address, doctor)
+        if (link != NULL && address->ifindex == link->ifindex &&
+            address->address.family == AF_INET && address->scope < RT_SCOPE_HOST &&
+            doctor_find_vip(doctor, &address->address) == NULL)
             return true;
-    }
     return false;
 }
 
@@ -216,22 +214,19 @@ bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_addr
 
     if (doctor_find_vip(doctor, &address->address) == NULL || (link != NULL && link->isolated))
         return false;
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct kernel_address *other = &doctor->host.addresses[i];
-
+    EACH_HOST_ADDRESS (other, doctor)
         if (other->ifindex == address->ifindex &&
             other->address.family == address->address.family && other->scope == RT_SCOPE_UNIVERSE &&
             doctor_find_vip(doctor, &other->address) == NULL &&
             (address->address.prefix == (is_ipv4 ? 32 : 128) || (is_ipv4 && other < address)))
             return false;
-    }
     return true;
 }
 
 bool doctor_has_family(const struct doctor *doctor, uint8_t family)
 {
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++)
-        if (conf_vip_has_family(&doctor->conf, &doctor->conf.vips[i], family))
+    EACH_CONF_VIP (vip, doctor)
+        if (conf_vip_has_family(&doctor->conf, vip, family))
             return true;
     return false;
 }
@@ -242,11 +237,11 @@ void doctor_each_interface(const struct doctor *doctor, int family, struct docto
     const struct conf *conf = &doctor->conf;
     struct snapshot_list visited = {0};
 
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        for (unsigned j = 0; j < conf->vips[i].address_count; j++) {
-            if (family != 0 && conf->addresses[conf->vips[i].address_first + j].family != family)
+    EACH_CONF_VIP (vip, doctor)
+        for (unsigned j = 0; j < vip->address_count; j++) {
+            if (family != 0 && conf->addresses[vip->address_first + j].family != family)
                 continue;
-            const char *name = doctor_address_interface(doctor, &conf->vips[i], j);
+            const char *name = doctor_address_interface(doctor, vip, j);
 
             if (name[0] == '\0' || snapshot_has(&visited, name) || visited.count == VIPS_MAX)
                 continue;

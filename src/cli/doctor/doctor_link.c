@@ -76,8 +76,7 @@ static void write_move_commands(const struct doctor *doctor, const struct kernel
                                 const struct kernel_link *master, char *commands, size_t size)
 {
     commands[0] = '\0';
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
+    EACH_HOST_ADDRESS (address, doctor) {
         const char *text = CONF_NETWORK_STRING(&address->address);
 
         if (address->ifindex != link->ifindex || !belongs_on_bridge(doctor, &address->address))
@@ -102,8 +101,8 @@ static void say_port(const struct doctor *doctor, const struct kernel_link *link
                link->name, master->name);
     write_move_commands(doctor, link, master, moves, sizeof(moves));
     write_route_command(link, master->name, route);
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++)
-        is_named = is_named || strcmp(doctor->conf.vips[i].interface, link->name) == 0;
+    EACH_CONF_VIP (vip, doctor)
+        is_named = is_named || strcmp(vip->interface, link->name) == 0;
     if (is_named || moves[0] == '\0')
         (void)snprintf(setting, sizeof(setting), "%s, then %s",
                        advise_interface(doctor, master->name).text,
@@ -155,9 +154,7 @@ void doctor_interface(const struct doctor *doctor, struct doctor_line *line)
 {
     uint8_t reported_pool = 0;
 
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        const struct conf_vip *vip = &doctor->conf.vips[i];
-
+    EACH_CONF_VIP (vip, doctor) {
         if (doctor_vip_interface(doctor, vip)[0] != '\0' || !doctor_is_candidate(doctor, vip) ||
             (vip->pool != 0 && vip->pool == reported_pool))
             continue;
@@ -191,8 +188,7 @@ static void look_up_route(struct doctor *doctor, struct netlink *netlink,
     const struct host *host = &doctor->host;
     struct doctor_detour found = {.to = *to};
 
-    for (size_t i = 0; i < host->address_count; i++) {
-        const struct kernel_address *own = &host->addresses[i];
+    EACH_HOST_ADDRESS (own, doctor) {
         const struct kernel_link *link = host_find_link(host, own->ifindex);
 
         if (link == NULL || !link->carrier || link->master != 0 || own->scope >= RT_SCOPE_LINK ||
@@ -285,8 +281,7 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
 
     say_detour(&doctor->detour, line);
     check_default_routes(doctor, line);
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        const struct conf_vip *vip = &doctor->conf.vips[i];
+    EACH_CONF_VIP (vip, doctor) {
         const char *name = doctor_vip_interface(doctor, vip);
 
         if (doctor_is_candidate(doctor, vip))
@@ -295,8 +290,9 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
             any_routed = true;
             continue;
         }
-        for (unsigned j = 0; name[0] != '\0' && j < vip->address_count; j++) {
-            const struct conf_address *address = &doctor->conf.addresses[vip->address_first + j];
+        if (name[0] == '\0')
+            continue;
+        EACH_VIP_ADDRESS (address, doctor, vip) {
             const struct local_route *route =
                 local_find_route(address, host->routes, host->route_count);
             const struct kernel_link *link =
@@ -332,8 +328,7 @@ void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
 {
     const struct conf_node *self = &doctor->conf.nodes[doctor->self];
 
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
+    EACH_HOST_ADDRESS (address, doctor) {
         const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
 
         if (link == NULL || !conf_node_has_address(self, &address->address))

@@ -221,9 +221,7 @@ void doctor_mac(const struct doctor *doctor, struct doctor_line *line)
     char release[128];
     bool any = false;
 
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        const struct conf_vip *vip = &doctor->conf.vips[i];
-
+    EACH_CONF_VIP (vip, doctor) {
         if (!vip->has_mac || !doctor_is_candidate(doctor, vip))
             continue;
         any = true;

@@ -267,10 +267,8 @@ static void probe_own_addresses(const struct session *session)
 {
     const struct doctor *doctor = session->doctor;
 
-    for (size_t i = 0; doctor->self >= 0 && i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
-
-        if (address->address.family == AF_INET &&
+    EACH_HOST_ADDRESS (address, doctor) {
+        if (doctor->self >= 0 && address->address.family == AF_INET &&
             conf_node_has_address(&doctor->conf.nodes[doctor->self], &address->address))
             (void)send_arp(session, host_find_link(&doctor->host, address->ifindex),
                            &address->address, SENDER_ANONYMOUS);
@@ -303,8 +301,7 @@ static void probe_vips(struct session *session)
     const struct conf *conf = &session->doctor->conf;
     unsigned count = 0;
 
-    for (unsigned i = 0; i < conf->vip_count; i++) {
-        const struct conf_vip *vip = &conf->vips[i];
+    EACH_CONF_VIP (vip, session->doctor) {
         const char *name = doctor_vip_interface(session->doctor, vip);
 
         for (unsigned j = 0; j < vip->address_count && count < DOCTOR_PROBED_MAX; j++) {

@@ -88,10 +88,10 @@ static bool is_local_net(const struct doctor *doctor, const struct conf_vip *vip
 
 static bool all_vips_are_on_link(const struct doctor *doctor, const char *interface)
 {
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        const char *name = doctor_vip_interface(doctor, &doctor->conf.vips[i]);
+    EACH_CONF_VIP (vip, doctor) {
+        const char *name = doctor_vip_interface(doctor, vip);
 
-        if (strcmp(name, interface) == 0 && !is_local_net(doctor, &doctor->conf.vips[i], name))
+        if (strcmp(name, interface) == 0 && !is_local_net(doctor, vip, name))
             return false;
     }
     return true;
@@ -102,13 +102,10 @@ static bool has_scope_host(const struct doctor *doctor, const char *interface)
 {
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
 
-    for (size_t i = 0; link != NULL && i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
-
-        if (address->ifindex == link->ifindex && address->scope == RT_SCOPE_HOST &&
+    EACH_HOST_ADDRESS (address, doctor)
+        if (link != NULL && address->ifindex == link->ifindex && address->scope == RT_SCOPE_HOST &&
             doctor_find_vip(doctor, &address->address) != NULL)
             return true;
-    }
     return !doctor_has_own_ipv4(doctor, interface);
 }
 
@@ -166,14 +163,12 @@ static const struct conf_vip *find_vip_in_network(const struct doctor *doctor,
 {
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
 
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        const struct conf_vip *vip = &doctor->conf.vips[i];
-
+    EACH_CONF_VIP (vip, doctor) {
         if (strcmp(doctor_vip_interface(doctor, vip), interface) != 0 || link == NULL ||
             link->ifindex == route->ifindex)
             continue;
-        for (unsigned j = 0; j < vip->address_count; j++)
-            if (local_find_route(&doctor->conf.addresses[vip->address_first + j], route, 1) != NULL)
+        EACH_VIP_ADDRESS (address, doctor, vip)
+            if (local_find_route(address, route, 1) != NULL)
                 return vip;
     }
     return NULL;
@@ -211,13 +206,10 @@ void doctor_arp_ignore(const struct doctor *doctor, struct doctor_line *line)
  * answer ARP for it. Addresses that vipgossip adds there have a lifetime, so they do not count. */
 static bool has_permanent_silent_address(const struct doctor *doctor)
 {
-    for (size_t i = 0; i < doctor->host.address_count; i++) {
-        const struct kernel_address *address = &doctor->host.addresses[i];
-
+    EACH_HOST_ADDRESS (address, doctor)
         if (address->address.family == AF_INET && address->valid_s == UINT32_MAX &&
             doctor_is_silent_copy(doctor, address))
             return true;
-    }
     return false;
 }
 

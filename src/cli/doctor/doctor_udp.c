@@ -158,9 +158,7 @@ static const struct conf_address *find_affected(const struct doctor *doctor,
                                                 const struct listeners *listeners,
                                                 const struct udp_socket *listener, int fd)
 {
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        const struct conf_vip *vip = &doctor->conf.vips[i];
-
+    EACH_CONF_VIP (vip, doctor) {
         if (!doctor_is_candidate(doctor, vip) || !reaches_host(doctor, vip))
             continue;
         for (unsigned j = 0; j < vip->address_count; j++) {

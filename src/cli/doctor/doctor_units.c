@@ -198,10 +198,10 @@ static const struct snapshot_vip *find_vip_elsewhere(const struct doctor *doctor
 {
     const struct snapshot_vip *ret = NULL;
 
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        const struct snapshot_vip *vip = snapshot_vip(doctor->status, doctor->conf.vips[i].name);
+    EACH_CONF_VIP (section, doctor) {
+        const struct snapshot_vip *vip = snapshot_vip(doctor->status, section->name);
 
-        if (!has_unit(doctor, &doctor->conf.vips[i], unit))
+        if (!has_unit(doctor, section, unit))
             continue;
         if (!vip->service.is_known || !is_standby(doctor, vip))
             return NULL;
@@ -247,24 +247,23 @@ static void check_standby(const struct doctor *doctor, const struct conf_vip *se
 
 void doctor_units(const struct doctor *doctor, struct doctor_line *line)
 {
-    const struct conf *conf = &doctor->conf;
     char missing[MISSING_BYTES] = "";
     struct passwd user;
     unsigned count = 0;
 
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        count += conf->vips[i].services.count;
+    EACH_CONF_VIP (vip, doctor)
+        count += vip->services.count;
     doctor_say(line, DOCTOR_OK, "%u unit%s follow%s a VIP", count, doctor_plural(count),
                count == 1 ? "s" : "");
     if (count > 0 && !doctor_has_systemd(doctor)) {
         doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which is not running here");
         doctor_remedy(line, "Run vipgossipd on a host with systemd, or remove 'service'");
     } else {
-        for (unsigned i = 0; i < conf->vip_count; i++)
-            check_units(doctor, &conf->vips[i], missing, line);
+        EACH_CONF_VIP (vip, doctor)
+            check_units(doctor, vip, missing, line);
     }
-    for (unsigned i = 0; i < conf->vip_count; i++)
-        check_standby(doctor, &conf->vips[i], line);
+    EACH_CONF_VIP (vip, doctor)
+        check_standby(doctor, vip, line);
     if (missing[0] != '\0' && doctor_unit_user(doctor, &user)) /* root needs no rule */
         say_missing_rules(doctor, missing, line);
 }

@@ -202,13 +202,10 @@ static bool is_check_needed(const struct doctor *doctor, const struct conf_check
  * share a section. */
 static const struct conf_vip *find_notified_vip(const struct doctor *doctor, unsigned notify)
 {
-    for (unsigned i = 0; i < doctor->conf.vip_count; i++) {
-        const struct conf_vip *vip = &doctor->conf.vips[i];
-
+    EACH_CONF_VIP (vip, doctor)
         if (notify >= vip->notify_first && notify - vip->notify_first < vip->notify_count &&
             doctor_is_candidate(doctor, vip))
             return vip;
-    }
     return NULL;
 }
 

@@ -40,8 +40,10 @@ class StartupDelay(Delays):
             self.assertEqual(self.startup_delays(0, self.TOP + web(inside)), ["30s"])
 
     def test_a_shared_result_has_the_longest_delay(self):
-        self.assertEqual(
-            self.startup_delays(0, web("priority 150"), self.TOP + web("priority 100")), ["30s"])
+        first, second = web("priority 150"), self.TOP + web("priority 100")
+        self.assertEqual(self.startup_delays(1, first, second), ["30s"])
+        self.assertIn("different startup delays", self.convert(1, first, second))
+        self.assertEqual(self.startup_delays(0, self.TOP + first, second), ["30s"])
 
     def test_a_delay_that_cannot_be_converted_is_reported(self):
         self.assertIn("no fixed time", self.convert(1, defaults("vrrp_startup_delay x") + web()))

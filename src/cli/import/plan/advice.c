@@ -271,6 +271,25 @@ static void note_startup_delays(struct plan *plan, const struct host *host)
     }
 }
 
+/* A delay on only some hosts decides which host gets the VIP after a power cut. */
+static void note_unequal_delays(struct plan *plan)
+{
+    const int64_t longest_ms = plan_startup_delay_ms(plan);
+
+    for (unsigned i = 0; i < plan->host_count; i++) {
+        const struct globals *globals = &plan->hosts[i].globals;
+
+        if (globals->startup_delay_ms < longest_ms && globals->delay_after_boot_ms < longest_ms) {
+            note_add(plan->notes, REVIEW_OF(NULL),
+                     "The hosts have different startup delays, but this file gives all of them "
+                     "the longest, %s. After a power cut, another host may then get the VIP. To "
+                     "keep each host's delay, run 'vipgossip import' on each host.",
+                     value_duration(plan->arena, longest_ms));
+            return;
+        }
+    }
+}
+
 void advice_add_notes(struct plan *plan)
 {
     const char *delay = advise_delay(plan);
@@ -285,4 +304,5 @@ void advice_add_notes(struct plan *plan)
         note_variables(plan, &plan->vips[i]);
     for (unsigned i = 0; i < plan->host_count; i++)
         note_startup_delays(plan, &plan->hosts[i]);
+    note_unequal_delays(plan);
 }

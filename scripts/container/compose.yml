@@ -28,6 +28,8 @@ services:
       VIPGOSSIP_VIRTUAL_IPS: 192.168.4.3
       # The VIP follows a node that runs this Compose service or container.
       VIPGOSSIP_FOLLOW: traefik
+      # For a proxy, but not for a database: lets open requests finish in a planned move.
+      # VIPGOSSIP_KEEP_CONNECTIONS: 10m
       # Addresses that containers request with the label vipgossip.address. For a pool alone,
       # remove both variables above (docs/POOLS.md).
       # VIPGOSSIP_POOL: 192.168.4.101-192.168.4.115

@@ -13,6 +13,7 @@ pytestmark = pytest.mark.skipif(not shutil.which("keepalived"),
 
 VIP = "10.77.0.100"
 PRIORITIES = {"n1": "200", "n2": "100"}
+YIELD_MS = 200
 MASTER = """vrrp_instance web {{
     state BACKUP
     version 3
@@ -105,3 +106,26 @@ def test_a_drained_node_does_not_keep_the_vip(site):
     site.nodes["n2"].run("vipgossip", "drain")
     site.wait_status("n1", "drained")
     assert site.switch() == {"n1"}
+
+
+@pytest.mark.two_holders("keepalived adds the address before the holder can know")
+@pytest.mark.parametrize("host", PRIORITIES, ids=("its backup takes over", "its master recovers"))
+@timing.sensitive()
+def test_the_holder_yields_if_keepalived_has_only_failed_over(site, host):
+    cluster = site.cluster
+    site.start(VIPGOSSIP_PREEMPT="no")
+    if host == "n2":
+        site.nodes["n2"].run("vipgossip", "drain")
+        site.wait_status("n1", "drained")
+    [holder] = site.switch()
+    assert holder != host
+    since_ns = time.monotonic_ns()
+    other = daemon.Keepalived(cluster.net.hosts[host], cluster.directory / "other")
+    cluster.closers.append(other.close)
+    other.file.write_text(MASTER.format(addresses=VIP))
+    other.start()
+    cluster.wait_holder(host)
+    time.sleep(2)  # the former holder probes again after a second
+    cluster.assert_no_overlap(VIP, since_ns, beyond_ms=YIELD_MS)
+    other.stop()
+    site.wait_status(holder, " held by ")

@@ -150,6 +150,9 @@ void dispatch_event(struct core *core, const struct event *event)
     case EVENT_OTHER_MAC:
         handle_sighting(core, event);
         break;
+    case EVENT_MIGRATED:
+        conflict_migrated(core);
+        break;
     case EVENT_LINK_PROBE:
     case EVENT_REACH:
     case EVENT_PING:

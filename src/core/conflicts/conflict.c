@@ -11,6 +11,7 @@
 #include "base/timing.h"
 #include "conflicts/leftover.h"
 #include "conflicts/verify.h"
+#include "election/election.h"
 #include "health/tenancy.h"
 #include "holding/arbiter.h"
 #include "holding/split_brain.h"
@@ -35,6 +36,10 @@
 /* How long an heir has to claim its VIP. With the probes that follow, one that does not claim costs
  * the clients less than a second [SPEC R167]. */
 #define INHERIT_NS (750 * NS_PER_MS)
+
+/* How long another program may take back a VIP that it had alone. An address that appears later is
+ * more likely a mistake, which must not get the clients [SPEC R167]. */
+#define TAKE_BACK_NS (10 * NS_PER_M)
 
 /* Does the MAC belong to a node that is alive or was recently? Otherwise it counts as foreign. */
 static bool is_trusted_mac(const struct core *core, uint8_t node, uint64_t mac)
@@ -220,16 +225,36 @@ static void note_heirs(struct core *core, uint8_t vip)
     core->dirty = true;
 }
 
+/* Gives the VIP back if keepalived has only failed over. keepalived cannot see a holder, so only
+ * this node can end the split brain [SPEC R167]. */
+static void yield_to_occupant(struct core *core, uint8_t vip, uint8_t node)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (mono_reached(core->now, core->conflicts[vip].yields_until) ||
+        (arbiter->state != VIP_HOLDING && !arbiter->adding))
+        return;
+    macs_to_bytes(macs_for_vip(core, node, vip), arbiter->answered_mac);
+    vip_remove_addresses(core, vip);
+    vip_fault(core, vip, REASON_ADDRESS_USED, 0);
+}
+
 /* Announces the VIP when a stray copy appears on a peer, and when the copy or that peer goes.
  * Clients may have learnt the peer's MAC at any time in between [SPEC R83]. */
 static void follow_occupants(struct core *core, uint8_t vip)
 {
+    struct conflict *conflict = &core->conflicts[vip];
     const uint64_t occupants = core_view_occupied(core, vip);
-    if (occupants != core->conflicts[vip].occupants)
+    EACH_BIT (node, conflict->occupants & ~occupants)
+        core->links[node].occupied &= ~BIT(vip); /* a dead node may return without the address */
+    EACH_BIT (node, occupants & ~conflict->occupants & ~BIT(core->config.self))
+        yield_to_occupant(core, vip, node);
+    if (occupants != conflict->occupants)
         vip_announce_again(core, vip);
     if (occupants == 0)
         note_heirs(core, vip);
-    core->conflicts[vip].occupants = occupants;
+    else if (election_holder(core, vip) == NODE_NONE)
+        conflict->yields_until = mono_add(core->now, TAKE_BACK_NS);
+    conflict->occupants = occupants;
 }
 
 void conflict_on_frame(struct core *core, const struct event *event)
@@ -305,6 +330,12 @@ void conflict_freed(struct core *core, uint8_t vip)
     conflict->unknown_mac = MAC_NONE;
     if (conflict->mac != MAC_NONE)
         forget_conflict(core, vip);
+}
+
+void conflict_migrated(struct core *core)
+{
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        core->conflicts[vip].yields_until = (struct mono){0};
 }
 
 /* Is this a stale report of a host that has since released the VIP? [SPEC R83] */

@@ -28,6 +28,8 @@ struct mono conflict_vet_deadline(const struct core *core, uint8_t vip);
 void conflict_on_frame(struct core *core, const struct event *event);
 /* Forgets the foreign host, which has released the VIP. */
 void conflict_freed(struct core *core, uint8_t vip);
+/* Notes that keepalived has no claim to the VIPs any more. */
+void conflict_migrated(struct core *core);
 /* Sets the MAC of the VIP's interface; all zero if it has none. */
 void conflict_set_own_mac(struct core *core, uint8_t vip, const uint8_t mac[static 6]);
 /* Notes the MAC of another interface of this host that is in a VIP's network. */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: MIT
 /*
- * migration_request: records that `vipgossip migrate` is under way. Only the verdicts and the
- * notify scripts depend on that. The daemon cannot see by itself that keepalived serves a VIP on
- * another host, or that it is still stopping on this one.
+ * migration_request: records that `vipgossip migrate` is under way, or has ended. The daemon
+ * cannot see by itself that keepalived serves a VIP on another host, that it is still stopping on
+ * this one, or that it has stopped for good.
  */
 #include "state.h"
 
@@ -16,4 +16,6 @@ void migration_request_serve(struct engine *engine, bool is_under_way)
     engine->has_changed |= is_under_way != mono_before(now, engine->requests.migration_ends);
     engine->requests.migration_ends =
         is_under_way ? mono_add(now, REPORT_VALID_NS) : (struct mono){0};
+    if (!is_under_way)
+        step_feed(engine, &(struct event){.type = EVENT_MIGRATED});
 }

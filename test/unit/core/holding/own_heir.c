@@ -140,6 +140,95 @@ static void test_only_a_node_that_would_preempt_the_heir_does_not_wait(void **un
     assert_in_range(wait_ms(config, record), 700, 999);
 }
 
+/* Returns a core that has taken the VIP over from keepalived on the host of node 1. */
+static struct core *successor(struct record *record)
+{
+    const struct core_config config = default_config();
+    struct core *core = beside_keepalived(&config, record);
+    step(core, 0, freed);
+    report(core, record, VIP_STANDBY);
+    (void)claim_ms(core);
+    return core;
+}
+
+static void report_occupied(struct core *core, struct record *record)
+{
+    record->seq++;
+    record->link.foreign_mac = record->link.own_mac;
+    hear(core, 1, record);
+}
+
+static void test_a_holder_yields_when_keepalived_takes_the_vip_back(void **unused)
+{
+    (void)unused;
+    for (int has_added = 0; has_added < 2; has_added++) {
+        struct record record = occupant();
+        struct core *core = successor(&record);
+        if (has_added)
+            kernel_says(core, ADDRESS_ADDED, 0);
+        report_occupied(core, &record);
+        assert_true(core->arbiters[0].removing);
+        assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+        assert_int_equal(core->arbiters[0].reason, REASON_ADDRESS_USED);
+        free(core);
+    }
+}
+
+/* The claim precedes the death, because keepalived's host stops answering probes at once. */
+static void test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip(void **unused)
+{
+    (void)unused;
+    const struct core_config config = default_config();
+    struct record record = occupant();
+    struct core *core = beside_keepalived(&config, &record);
+    (void)claim_ms(core);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    run(core, NS_PER_M);
+    assert_int_equal(core->members[1].state, MEMBER_DEAD);
+    record.seq++;
+    record.link.vip = ID_NONE;
+    say_own(core, 1, &record)->reply = core->now.ns;
+    deliver(core);
+    assert_int_equal(core->members[1].state, MEMBER_ALIVE);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    record.link.vip = VIP_ID;
+    report_occupied(core, &record);
+    assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    free(core);
+}
+
+static void test_a_holder_keeps_the_vip_after_a_migration_has_ended(void **unused)
+{
+    (void)unused;
+    struct record record = occupant();
+    struct core *core = successor(&record);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    step(core, 0, (struct event){.type = EVENT_MIGRATED});
+    report_occupied(core, &record);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    free(core);
+}
+
+/* Nor does a stray copy that comes and goes beside the holder prolong that time. */
+static void test_a_holder_keeps_the_vip_ten_minutes_after_keepalived_has_gone(void **unused)
+{
+    (void)unused;
+    struct record record = occupant();
+    struct core *core = successor(&record);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    for (int seconds = 0; seconds < 600; seconds++) {
+        run(core, NS_PER_S);
+        report(core, &record, VIP_STANDBY);
+    }
+    for (int copies = 0; copies < 2; copies++) {
+        report_occupied(core, &record);
+        assert_int_equal(core_view_occupied(core, 0), BIT(1));
+        assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+        report(core, &record, VIP_STANDBY);
+    }
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -149,6 +238,10 @@ int main(void)
         cmocka_unit_test(test_no_node_waits_for_a_drained_or_unhealthy_heir),
         cmocka_unit_test(test_an_heir_without_a_failed_check_counts_as_healthy),
         cmocka_unit_test(test_only_a_node_that_would_preempt_the_heir_does_not_wait),
+        cmocka_unit_test(test_a_holder_yields_when_keepalived_takes_the_vip_back),
+        cmocka_unit_test(test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip),
+        cmocka_unit_test(test_a_holder_keeps_the_vip_after_a_migration_has_ended),
+        cmocka_unit_test(test_a_holder_keeps_the_vip_ten_minutes_after_keepalived_has_gone),
     };
     return cmocka_run_group_tests_name("core_heir", tests, NULL, NULL);
 }

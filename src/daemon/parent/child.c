@@ -2,6 +2,7 @@
 #include "child.h"
 
 #include "common/clock.h"
+#include "common/fd.h"
 #include "ipc/alive.h"
 #include "log/log.h"
 
@@ -10,7 +11,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 /* Interval between checks of an unresponsive child. Checks are counted instead of seconds, so that
  * suspending the host does not make a child look frozen. */
@@ -58,11 +58,10 @@ int child_fork(struct child *child, const struct child_fds *inherited)
         begin_as_child(child, inherited);
         return 0;
     }
-    if (ends[1] >= 0)
-        (void)close(ends[1]);
+    fd_close(&ends[1]);
     if (result > 0)
         return 1;
-    child_close_socket(child);
+    fd_close(&child->fd);
     log_error("cannot start %s: %s", child->name, strerror(-result));
     return -1;
 }
@@ -133,15 +132,8 @@ bool child_update(struct child *child, const struct loop *loop)
         has_ended = child->is_killed && !expired && abandon_process(child);
     }
     if (has_ended)
-        child_close_socket(child);
+        fd_close(&child->fd);
     return has_ended;
-}
-
-void child_close_socket(struct child *child)
-{
-    if (child->fd >= 0)
-        (void)close(child->fd);
-    child->fd = -1;
 }
 
 void child_kill(struct child *child)
@@ -179,7 +171,7 @@ void child_stop(struct child *child, uint64_t timeout_ns)
         else
             (void)abandon_process(child);
     }
-    child_close_socket(child);
+    fd_close(&child->fd);
 }
 
 uint64_t child_back_off(struct child *child)

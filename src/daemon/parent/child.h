@@ -49,7 +49,6 @@ void child_watch_reader(const struct reader *reader, struct loop *loop);
 /* Checks the child after loop_wait(). Returns true if it has just exited; see `child->end`. */
 bool child_update(struct child *child, const struct loop *loop);
 
-void child_close_socket(struct child *child);
 void child_kill(struct child *child);
 
 /* Returns true if a signal has ended the child, other than the SIGKILL that the parent sends. */

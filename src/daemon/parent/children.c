@@ -6,6 +6,7 @@
 
 #include "common/array.h"
 #include "common/clock.h"
+#include "common/fd.h"
 #include "conf/members.h"
 #include "conns/connections.h"
 #include "gateway/process.h"
@@ -53,12 +54,6 @@ int children_init(struct parent *parent)
     return result;
 }
 
-static void close_fd(int *fd)
-{
-    (void)close(*fd);
-    *fd = -1;
-}
-
 /* Forks a child that does not execute a program. The return value is that of child_fork(). */
 static int fork_named(struct parent *parent, struct child *child, const struct child_fds *inherited)
 {
@@ -101,8 +96,8 @@ static int start_keeper(struct parent *parent)
         setup.parent_fd = child->fd;
         _exit(keeper_main(&setup));
     }
-    close_fd(&parent->channels[CHANNEL_ENGINE_KEEPER][1]);
-    close_fd(&parent->channels[CHANNEL_KEEPER_CHECKER][0]);
+    fd_close(&parent->channels[CHANNEL_ENGINE_KEEPER][1]);
+    fd_close(&parent->channels[CHANNEL_KEEPER_CHECKER][0]);
     if (result < 0 || !child_await(child, IPC_KEEPER_TO_PARENT, &parent->keeper_state,
                                    sizeof(parent->keeper_state)))
         return -1;
@@ -342,11 +337,11 @@ int children_replace(struct parent *parent, enum child_id id)
 static void close_fixed_ends(struct parent *parent)
 {
     for (unsigned i = CHANNEL_ENGINE_KEEPER; i <= CHANNEL_ENGINE_WEBHOOK; i++)
-        close_fd(&parent->channels[i][0]);
-    close_fd(&parent->channels[CHANNEL_ENGINE_CONNS][1]);
-    close_fd(&parent->channels[CHANNEL_CHECKER_CONNS][1]);
-    close_fd(&parent->due_fd);
-    close_fd(&parent->expiry_fd);
+        fd_close(&parent->channels[i][0]);
+    fd_close(&parent->channels[CHANNEL_ENGINE_CONNS][1]);
+    fd_close(&parent->channels[CHANNEL_CHECKER_CONNS][1]);
+    fd_close(&parent->due_fd);
+    fd_close(&parent->expiry_fd);
 }
 
 static int set_priority(pid_t pid, int priority)
@@ -453,8 +448,7 @@ static void reconfigure_checker(struct parent *parent, bool fits)
     kill_unless_sent(
         child, setup < 0 ? setup
                          : ipc_send_with(child->fd, &order, (struct ipc_attachment){.fd = &setup}));
-    if (setup >= 0)
-        (void)close(setup);
+    fd_close(&setup);
 }
 
 void children_reconfigure(struct parent *parent, bool checker_fits)
@@ -464,7 +458,7 @@ void children_reconfigure(struct parent *parent, bool checker_fits)
                                      &parent->children[CHILD_WEBHOOK]};
 
     if (!gateway_is_needed(&parent->setup->conf))
-        child_close_socket(&parent->children[CHILD_GATEWAY]);
+        fd_close(&parent->children[CHILD_GATEWAY].fd);
     for (size_t i = 0; i < ARRAY_SIZE(helpers); i++)
         if (helpers[i]->fd >= 0)
             kill_unless_sent(helpers[i], ipc_send(helpers[i]->fd, parent->setup));

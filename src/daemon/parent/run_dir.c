@@ -2,6 +2,7 @@
 #include "run_dir.h"
 
 #include "common/clock.h"
+#include "common/fd.h"
 #include "common/number.h"
 #include "conf/conf.h"
 #include "ipc/control.h"
@@ -293,14 +294,7 @@ void held_record(struct held_file *held)
 {
     if (held->fd >= 0)
         (void)!write(held->fd, held->text, strlen(held->text));
-    held_close(held);
-}
-
-void held_close(struct held_file *held)
-{
-    if (held->fd >= 0)
-        (void)close(held->fd);
-    held->fd = -1;
+    fd_close(&held->fd);
 }
 
 #define DUPLICATE_SUFFIX ".twin"
@@ -387,6 +381,5 @@ void duplicate_close(struct duplicate_file *duplicate)
         return;
     if (!duplicate->is_recorded)
         (void)unlink(duplicate->path);
-    (void)close(duplicate->fd);
-    duplicate->fd = -1;
+    fd_close(&duplicate->fd);
 }

@@ -57,8 +57,6 @@ bool held_begin(struct held_file *held, const char *path);
 /* Records that this run holds a VIP. Does not need to open a file, and may be called again. */
 void held_record(struct held_file *held);
 
-void held_close(struct held_file *held);
-
 /* A daemon exits when it finds a duplicate node, and its service manager restarts it at once. Each
  * restart briefly takes the VIPs from the other host, so this file makes the next run wait. */
 struct duplicate_note {

@@ -22,6 +22,7 @@
 #include "leftovers.h"
 
 #include "common/clock.h"
+#include "common/fd.h"
 #include "conf/environment.h"
 #include "conf/members.h"
 #include "host/identity.h"
@@ -436,7 +437,7 @@ int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title 
     setup->deployment = find_deployment(parent.file);
     const int result = run(&parent);
     duplicate_close(&parent.duplicate_file);
-    held_close(&parent.held_file);
+    fd_close(&parent.held_file.fd);
     if (parent.control_fd >= 0)
         control_socket_close(parent.control_fd, setup->conf.control_socket);
     keys_free(parent.keys);

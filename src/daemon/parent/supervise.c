@@ -10,6 +10,7 @@
 #include "parent.h"
 
 #include "common/clock.h"
+#include "common/fd.h"
 #include "conf/pause.h"
 #include "ipc/alive.h"
 #include "ipc/ipc.h"
@@ -176,7 +177,7 @@ static void read_child(struct parent *parent, enum child_id id)
         if (result > 0)
             handle_message(parent, &message);
         else
-            child_close_socket(child); /* the child will now exit or be found frozen */
+            fd_close(&child->fd); /* the child will now exit or be found frozen */
         if (result == -EBADMSG) {
             log_error("%s sent an invalid message; killing it", child->name);
             child_kill(child);
@@ -378,10 +379,10 @@ void supervise_finish(struct parent *parent)
     seeds_end(parent);
     /* These two are still running only after a failed start. */
     child_stop(&parent->children[CHILD_ENGINE], 0);
-    child_close_socket(&parent->children[CHILD_KEEPER]);
+    fd_close(&parent->children[CHILD_KEEPER].fd);
     child_stop(&parent->children[CHILD_KEEPER], KEEPER_STOP_TIMEOUT_NS);
 
-    child_close_socket(&parent->children[CHILD_CONNS]);
+    fd_close(&parent->children[CHILD_CONNS].fd);
     child_stop(&parent->children[CHILD_CONNS], is_stopping(parent) ? CONNS_END_NS : QUICK_END_NS);
     finish_checker(parent);
     child_stop(&parent->children[CHILD_WEBHOOK],

@@ -5,6 +5,7 @@
 
 #include "common/array.h"
 #include "common/clock.h"
+#include "common/fd.h"
 #include "common/span.h"
 #include "ipc/alive.h"
 #include "ipc/checker.h"
@@ -17,7 +18,6 @@
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
 #include <string.h>
-#include <unistd.h>
 
 /* How often the guard is renewed. That waits for the next regular wake-up. */
 #define GUARD_RENEW_S 60U
@@ -451,12 +451,10 @@ static void read_checker(struct ports *ports)
             handle_mapping(ports, &wanted, &batch);
     }
     finish(ports, &batch);
-    if (type == -EBADMSG) {
+    if (type == -EBADMSG)
         log_error("the conns process received an invalid message from the checker");
-    } else if (type != IPC_PORTS_MAPPING && type != -EAGAIN) {
-        (void)close(ports->checker_fd);
-        ports->checker_fd = -1;
-    }
+    else if (type != IPC_PORTS_MAPPING && type != -EAGAIN)
+        fd_close(&ports->checker_fd);
 }
 
 /* --- the loop --- */

@@ -5,11 +5,11 @@
 #include "preserve/former.h"
 #include "preserve/holder.h"
 
+#include "common/fd.h"
 #include "common/name.h"
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* Limits on concurrent transfers, and on frames read per loop iteration. */
 #define TRANSFERS_MAX 2
@@ -232,13 +232,6 @@ static void report_state(struct preserve_vip *state)
         (void)preserve_is_due(state, state->context->now_ns + REPORT_AGAIN_NS);
 }
 
-static void close_probes(struct preserve_vip *state)
-{
-    if (state->probe_fd >= 0)
-        (void)close(state->probe_fd);
-    state->probe_fd = -1;
-}
-
 void preserve_step_all(struct preserve_context *context)
 {
     unsigned transfers = 0;
@@ -262,7 +255,7 @@ void preserve_step_all(struct preserve_context *context)
         /* Closing a packet socket takes many milliseconds, so avoid it during a handover. */
         if (state->holder.forwards_to == 0 && !state->former.is_parked &&
             state->former.phase == FORMER_IDLE)
-            close_probes(state);
+            fd_close(&state->probe_fd);
     }
     if ((due & offering) != 0)
         list_connections(context, due & offering, true);
@@ -279,7 +272,7 @@ static void close_state(struct preserve_context *context, unsigned vip)
     holder_drop(state, UINT64_MAX);
     if (!former_outlives_daemon(state))
         former_end(state);
-    close_probes(state);
+    fd_close(&state->probe_fd);
     transfer_out_end(&state->out);
     transfer_in_end(&state->in);
     flows_clear(&state->former.flows);

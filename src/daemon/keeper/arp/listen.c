@@ -20,6 +20,7 @@
 #include "watch/vrrp_watch.h"
 
 #include "common/clock.h"
+#include "common/fd.h"
 #include "common/fnv.h"
 #include "host/packet.h"
 #include "log/log.h"
@@ -27,7 +28,6 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 /* After this many frames in one iteration the socket is paused, to limit the cost of a flood. */
 #define READS_MAX      64
@@ -83,9 +83,7 @@ static uint32_t hash_filters(const struct keeper *keeper, const struct interface
 
 static void close_socket(struct interface *interface, unsigned family)
 {
-    if (interface->listen_fds[family] >= 0)
-        (void)close(interface->listen_fds[family]);
-    interface->listen_fds[family] = -1;
+    fd_close(&interface->listen_fds[family]);
     neighbours_close(interface);
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "links/will.h"
 
+#include "common/fd.h"
 #include "common/span.h"
 #include "conf/endpoint.h"
 #include "log/log.h"
@@ -9,7 +10,6 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 /* How often the last will is sent. If it is lost, the failover waits for normal failure detection.
  * Three losses in a row suggest a network outage. */
@@ -54,8 +54,7 @@ int will_open(struct will *will, const struct conf *conf, unsigned self)
 void will_close(struct will *will)
 {
     for (unsigned i = 0; will->conf != NULL && i < CONF_PATHS_MAX; i++)
-        if (will->fds[i] >= 0)
-            (void)close(will->fds[i]);
+        fd_close(&will->fds[i]);
     will->conf = NULL;
 }
 

@@ -12,6 +12,8 @@
 
 #include <cmocka.h>
 
+#include "common/fd.h"
+
 static char directory[64];
 static char path[160];
 
@@ -39,7 +41,7 @@ static bool run_once(bool holds)
 
     for (unsigned i = 0; holds && i < 2; i++)
         held_record(&held);
-    held_close(&held);
+    fd_close(&held.fd);
     return ret;
 }
 

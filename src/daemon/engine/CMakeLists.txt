@@ -10,8 +10,7 @@ vg_library(engine
           pools/demand.c pools/egress_link.c pools/inventories.c pools/inventory.c pools/pools.c
           pools/tenant_event.c
           step/changes.c step/step.c
-          hooks/assignment.c hooks/hook_calls.c hooks/hook_event.c hooks/notify_faults.c
-          hooks/notify_scripts.c
+          hooks/assignment.c hooks/hook_calls.c hooks/hook_event.c hooks/notify_scripts.c
           report/event_log.c report/webhook_link.c report/webhook_view.c
           diagnosis/failures.c diagnosis/flapping.c diagnosis/host_faults.c diagnosis/isolation.c
           diagnosis/moves.c diagnosis/symptoms.c diagnosis/verdict_text.c diagnosis/verdicts.c

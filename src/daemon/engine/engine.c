@@ -47,8 +47,7 @@
  *   changes           hands each change to the three parts below
  *
  * hooks/: decides when the operator's programs are called
- *   notify_scripts    the notify sections, with keepalived's states
- *   notify_faults     the notify scripts that could not run
+ *   notify_scripts    the notify sections, with keepalived's states, and their faults
  *   hook_calls        the hook
  *   hook_event        the hook's events
  *   assignment        whether the hook has moved a cloud VIP, and when to call it again

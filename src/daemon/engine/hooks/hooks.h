@@ -5,10 +5,18 @@
 #include "base/text.h"
 #include "hooks/assignment.h"
 #include "hooks/hook_event.h"
-#include "hooks/notify_faults.h"
 #include "hooks/notify_scripts.h"
+#include "ipc/status.h"
 
 struct engine;
+
+/* The notify scripts whose latest call could not run as configured. Only the status uses them. The
+ * engine keeps them, so that they outlive a checker. */
+struct notify_faults {
+    uint32_t since; /* generation of the last reload; calls that began earlier are ignored */
+    unsigned count;
+    struct ipc_notify_result results[STATUS_NOTIFY_FAULTS_MAX]; /* further faults are only logged */
+};
 
 struct hooks {
     struct vrrp_state vrrp_states[VIPS_MAX];
@@ -48,3 +56,5 @@ struct mono notify_scripts_deadline(const struct engine *engine);
 
 /* Reports STOP to the notify scripts at a clean shutdown. */
 void notify_scripts_stop(struct engine *engine);
+/* Records how a call has ended, in place of that script's previous result for the same VIP. */
+void notify_faults_note(struct notify_faults *faults, const struct ipc_notify_result *result);

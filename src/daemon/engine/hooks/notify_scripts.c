@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "state.h"
 
+#include <string.h>
+
 /* Returns true while keepalived may still be stopping, now that its address is gone. On its own
  * host a service that its scripts have started may stop with it. Such a service must be gone before
  * a script can start it again, and `vipgossip migrate` reports a migration until then. */
@@ -210,4 +212,27 @@ void notify_scripts_stop(struct engine *engine)
         if (reported != CONF_NOTIFY_NONE)
             run_scripts(engine, vip, CONF_NOTIFY_STOP, reported == CONF_NOTIFY_MASTER);
     }
+}
+
+/* One script often has a section for each state. Two sections for the same state have different
+ * jobs, so the success of one must not hide the other's fault. */
+static bool replaces(const struct ipc_notify_result *later, const struct ipc_notify_result *earlier)
+{
+    return strcmp(later->vip, earlier->vip) == 0 &&
+           (later->call.section == earlier->call.section ||
+            (later->script_id == earlier->script_id && later->call.state != earlier->call.state));
+}
+
+void notify_faults_note(struct notify_faults *faults, const struct ipc_notify_result *result)
+{
+    unsigned count = 0;
+
+    if (result->generation < faults->since)
+        return;
+    for (unsigned i = 0; i < faults->count; i++)
+        if (!replaces(result, &faults->results[i]))
+            faults->results[count++] = faults->results[i];
+    if (result->end != IPC_NOTIFY_RAN && count < STATUS_NOTIFY_FAULTS_MAX)
+        faults->results[count++] = *result;
+    faults->count = count;
 }

@@ -186,8 +186,10 @@ static void switch_configuration(struct engine *engine)
     engine->conf = setup->conf;
     drain_reconfigure(engine, next->change.vips);
     notify_scripts_reconfigure(engine);
-    if (next->is_automatic == 0) /* a node that joins repairs no script */
-        notify_faults_reset(&engine->hooks.notify_faults, next->generation);
+    /* A fault's section may be gone, so that no later call would end it. A node that joins repairs
+     * no script. */
+    if (next->is_automatic == 0)
+        engine->hooks.notify_faults = (struct notify_faults){.since = next->generation};
     switch_core(engine);
     pools_reconfigure(engine, next->change.vips);
     udp_reconfigure(&engine->network.udp, setup->self);

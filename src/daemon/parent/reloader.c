@@ -11,7 +11,6 @@
 #include "conf/pause.h"
 #include "conf/slots.h"
 #include "conf/summary.h"
-#include "conf/url.h"
 #include "host/identity.h"
 #include "host/locate.h"
 #include "log/log.h"

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "common/clock.h"
 #include "log/log.h"
 
 /* The most events to read in one loop iteration, so that heartbeats are not delayed. */

@@ -3,7 +3,6 @@
 #include "state.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "log/log.h"
 #include "text/buffer.h"

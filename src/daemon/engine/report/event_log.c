@@ -2,7 +2,6 @@
 #include "state.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "common/name.h"
 #include "log/log.h"

@@ -5,7 +5,6 @@
 #include "text/buffer.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static const char *count_prefix(uint16_t count)
 {

@@ -316,22 +316,14 @@ static void make_plan(struct plan *plan)
     advice_add_notes(plan);
 }
 
-/* Returns true if an earlier note has the same text. Standard error shows each text once. */
-static bool is_duplicate_note(const struct notes *notes, const struct note *note)
-{
-    for (const struct note *one = notes->first; one != note; one = one->next)
-        if (note_is_same(one, note))
-            return true;
-    return false;
-}
-
+/* Standard error shows each text once. */
 static void print_notes(const struct notes *notes, enum note_severity severity, const char *heading,
                         FILE *err)
 {
     if (note_exists(notes, severity))
         cli_error(err, "%s", heading);
     for (const struct note *one = notes->first; one != NULL; one = one->next) {
-        if (one->severity != severity || is_duplicate_note(notes, one))
+        if (one->severity != severity || one->is_repeated)
             continue;
         if (one->place.file != NULL && one->place.line > 0)
             (void)fprintf(err, "  %s:%d: %s\n", one->place.file, one->place.line, one->text);

@@ -18,7 +18,7 @@ void note_step(struct note_steps *steps, const char *text)
         steps->all[steps->count++] = text;
 }
 
-bool note_is_same(const struct note *a, const struct note *b)
+static bool is_same(const struct note *a, const struct note *b)
 {
     if (strcmp(a->text, b->text) != 0 || a->steps.count != b->steps.count)
         return false;
@@ -26,14 +26,6 @@ bool note_is_same(const struct note *a, const struct note *b)
         if (strcmp(a->steps.all[i], b->steps.all[i]) != 0)
             return false;
     return true;
-}
-
-static bool is_duplicate(const struct notes *notes, const struct note *note)
-{
-    for (const struct note *one = notes->first; one != NULL; one = one->next)
-        if (one->subject == note->subject && note_is_same(one, note))
-            return true;
-    return false;
 }
 
 /* Reduces a note to one line of valid UTF-8: quoted input may be truncated or span lines. */
@@ -65,16 +57,21 @@ void note_add(struct notes *notes, const struct note *what, const char *format, 
     va_end(arguments);
     clean(text);
     draft.text = text;
-    if ((notes->count >= NOTES_MAX &&
-         (what->severity == NOTE_INFO || note_exists(notes, NOTE_REVIEW))) ||
-        is_duplicate(notes, &draft))
+    if (notes->count >= NOTES_MAX &&
+        (what->severity == NOTE_INFO || note_exists(notes, NOTE_REVIEW)))
         return;
+    for (const struct note *earlier = notes->first; earlier != NULL; earlier = earlier->next) {
+        if (!is_same(earlier, &draft))
+            continue;
+        if (earlier->subject == draft.subject)
+            return;
+        draft.is_repeated = true;
+    }
     struct note *one = arena_alloc(notes->arena, sizeof(*one));
     if (one == NULL)
         return;
     notes->count++;
-    *one = *what;
-    one->next = NULL;
+    *one = draft;
     one->text = arena_text(notes->arena, text, strlen(text));
     if (notes->first == NULL)
         notes->first = one;

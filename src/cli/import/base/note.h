@@ -33,6 +33,7 @@ struct note {
     const void *subject; /* the node or VIP concerned; NULL: the whole result */
     const char *text;
     struct note_steps steps;
+    bool is_repeated; /* an earlier note says the same about another subject */
 };
 
 struct notes {
@@ -50,9 +51,6 @@ struct notes {
 
 /* Appends a step, unless `text` is NULL. */
 void note_step(struct note_steps *steps, const char *text);
-
-/* Returns true if both notes have the same text and the same steps. */
-bool note_is_same(const struct note *a, const struct note *b);
 
 /* Adds a note, unless its subject already has the same one. */
 void note_add(struct notes *notes, const struct note *what, const char *format, ...)

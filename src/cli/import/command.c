@@ -240,7 +240,7 @@ static const char *read_file(struct reading *reading, const struct import_file *
                                              : source_read(arena, file->name, &error);
 
     if (bytes == NULL)
-        return error != NULL ? error : "out of memory";
+        return error;
     const char *text = source_clean(arena, bytes);
     if (text[strspn(text, " \t\n")] == '\0')
         return arena->is_full ? "out of memory" : "the file is empty";

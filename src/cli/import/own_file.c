@@ -56,15 +56,11 @@ static void choose(struct choice *choice)
     daemons_visit(consider, choice);
 }
 
-static void report_default(const char *path, FILE *err)
+static bool has_content(const char *path)
 {
-    const char *other = default_file_find_other(path);
+    struct stat status;
 
-    if (other != NULL)
-        cli_error(err,
-                  "converting %s, which this keepalived reads by default.\n"
-                  "If it runs with '-f %s', pass that file instead.",
-                  path, other);
+    return stat(path, &status) == 0 && status.st_size > 0;
 }
 
 bool own_file_find(FILE *err, struct daemon *ret)
@@ -72,11 +68,14 @@ bool own_file_find(FILE *err, struct daemon *ret)
     struct choice choice = {.best = ret};
     const char *path = ret->options.file;
     char usual[PATH_MAX];
-    struct stat status;
 
     choose(&choice);
     if (ret->pid == 0) {
-        report_default(path, err);
+        if (strcmp(path, DEFAULT_FILE_USUAL) != 0 && has_content(DEFAULT_FILE_USUAL))
+            cli_error(err,
+                      "converting %s, which this keepalived reads by default.\n"
+                      "If it runs with '-f " DEFAULT_FILE_USUAL "', pass that file instead.",
+                      path);
         return true;
     }
     if (choice.is_ambiguous)
@@ -87,8 +86,7 @@ bool own_file_find(FILE *err, struct daemon *ret)
                             ? "was started with a relative path to its configuration"
                             : "reads a file that this host does not have under the same name");
     default_file_find("", NULL, usual);
-    if (!ret->is_in_unit && !daemons_has_file(&ret->options, usual) && stat(usual, &status) == 0 &&
-        status.st_size > 0)
+    if (!ret->is_in_unit && !daemons_has_file(&ret->options, usual) && has_content(usual))
         return CLI_FAIL(false, err,
                         "keepalived (pid %ld) runs outside keepalived.service and reads %s, but %s "
                         "exists too.\n" ASK,

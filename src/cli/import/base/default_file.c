@@ -93,13 +93,6 @@ static const char *find_first_with_content(const char *root)
     return DEFAULT_FILE_USUAL;
 }
 
-const char *default_file_find_other(const char *found)
-{
-    return strcmp(found, DEFAULT_FILE_USUAL) != 0 && find_size("", DEFAULT_FILE_USUAL) > 0
-               ? DEFAULT_FILE_USUAL
-               : NULL;
-}
-
 void default_file_find(const char *root, const char *program, char ret[static PATH_MAX])
 {
     ret[0] = '\0';

@@ -105,50 +105,40 @@ const char *source_read_stream(struct arena *arena, FILE *stream, const char **r
     return arena->is_full ? NULL : ret;
 }
 
-/* Opens a regular file or a pipe. Returns the descriptor, or -1 with a message in `ret_error`. */
-static int open_source(struct arena *arena, const char *path, const char **ret_error)
+/* Returns why the open file is neither a regular file nor a pipe that can be read, or NULL. */
+static const char *prepare_source(struct arena *arena, int fd, const char *path)
 {
     struct stat status;
-    /* Without O_NONBLOCK open() would wait for ever on a pipe without a writer. */
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 
-    if (fd < 0) {
-        *ret_error = arena_format(arena, "cannot open the file: %s%s", strerror(errno),
-                                  errno == EACCES ? "; run as root" : "");
-        return -1;
-    }
-    *ret_error = NULL;
     if (fstat(fd, &status) < 0)
-        *ret_error = arena_format(arena, "cannot stat the file: %s", strerror(errno));
-    else if (S_ISDIR(status.st_mode))
-        *ret_error = arena_format(arena,
-                                  "is a directory; pass a file, such as "
-                                  "%s/keepalived.conf",
-                                  path);
-    else if (!S_ISREG(status.st_mode) && !S_ISFIFO(status.st_mode))
-        *ret_error = "not a regular file or a pipe";
-    else if (S_ISFIFO(status.st_mode) && fcntl(fd, F_SETFL, O_RDONLY) < 0)
-        *ret_error = arena_format(arena, "cannot read the pipe: %s", strerror(errno));
+        return arena_format(arena, "cannot stat the file: %s", strerror(errno));
+    if (S_ISDIR(status.st_mode))
+        return arena_format(arena, "is a directory; pass a file, such as %s/keepalived.conf", path);
+    if (!S_ISFIFO(status.st_mode))
+        return S_ISREG(status.st_mode) ? NULL : "not a regular file or a pipe";
+    if (fcntl(fd, F_SETFL, O_RDONLY) < 0)
+        return arena_format(arena, "cannot read the pipe: %s", strerror(errno));
     /* Wait for the writer of a named pipe. Without one, the pipe reads as empty. */
-    if (*ret_error == NULL && S_ISFIFO(status.st_mode))
-        (void)poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, PIPE_WAIT_MS);
-    if (*ret_error == NULL)
-        return fd;
-    (void)close(fd);
-    return -1;
+    (void)poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, PIPE_WAIT_MS);
+    return NULL;
 }
 
 const char *source_read(struct arena *arena, const char *path, const char **ret_error)
 {
-    const int fd = open_source(arena, path, ret_error);
+    /* Without O_NONBLOCK open() would wait for ever on a pipe without a writer. */
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     FILE *stream = fd >= 0 ? fdopen(fd, "r") : NULL;
 
     if (stream == NULL) {
+        *ret_error = arena_format(arena, "cannot open the file: %s%s", strerror(errno),
+                                  errno == EACCES ? "; run as root" : "");
         if (fd >= 0)
             (void)close(fd);
         return NULL;
     }
-    const char *ret = source_read_stream(arena, stream, ret_error);
+    *ret_error = prepare_source(arena, fd, path);
+    const char *ret = *ret_error == NULL ? source_read_stream(arena, stream, ret_error) : NULL;
+
     (void)fclose(stream);
     return ret;
 }

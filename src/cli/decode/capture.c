@@ -2,13 +2,9 @@
 #include "capture.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "common/array.h"
-#include "launch/launch.h"
 
 #define PCAPNG_MAGIC "\x0a\x0d\x0d\x0a"
 
@@ -74,35 +70,4 @@ int capture_open(struct capture *capture, FILE *file, uint16_t port)
         return capture_pcap_open(capture);
     }
     return refuse_compressed(capture) < 0 ? -1 : capture_text_open(capture);
-}
-
-int capture_next(struct capture *capture, struct captured *ret)
-{
-    return capture->next(capture, ret);
-}
-
-int unpack_start(struct unpack *unpack, const char *program, FILE *packed)
-{
-    int ends[2];
-
-    if (lseek(fileno(packed), 0, SEEK_SET) < 0 || pipe2(ends, O_CLOEXEC) < 0)
-        return -errno;
-    unpack->pid =
-        launch_spawn((const char *[]){program, NULL}, (int[]){fileno(packed), ends[1], -1});
-    int result = unpack->pid < 0 ? unpack->pid : 0;
-    (void)close(ends[1]);
-    unpack->file = result == 0 ? fdopen(ends[0], "r") : NULL;
-    if (result == 0 && unpack->file == NULL)
-        result = -ENOMEM;
-    if (unpack->file == NULL)
-        (void)close(ends[0]);
-    return result;
-}
-
-/* Closing the pipe ends a decompressor that is still writing. */
-void unpack_stop(struct unpack *unpack)
-{
-    (void)fclose(unpack->file);
-    while (waitpid(unpack->pid, NULL, 0) < 0 && errno == EINTR)
-        ;
 }

@@ -11,7 +11,6 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <sys/types.h>
 
 #define CAPTURE_PACKET_MAX 262144 /* the largest packet that tcpdump writes */
 #define CAPTURE_TEXT_MAX   160
@@ -41,7 +40,9 @@ struct captured {
 
 struct capture {
     FILE *file;
-    int (*next)(struct capture *capture, struct captured *ret); /* the reader of the format */
+    /* The format's reader. Returns 1 and the next datagram, 0 at the end, or -1 and sets `error`.
+     */
+    int (*next)(struct capture *capture, struct captured *ret);
     uint16_t port;    /* port filter; ignored for plain hex */
     bool big_endian;  /* the file's byte order */
     uint64_t skipped; /* packets ignored, including fragments */
@@ -63,8 +64,6 @@ struct capture {
 
 /* Detects the format of `file`, which the caller still owns. Returns 0, or -1 and sets `error`. */
 int capture_open(struct capture *capture, FILE *file, uint16_t port);
-/* Returns 1 and the next datagram, 0 at the end, or -1 and sets `error`. */
-int capture_next(struct capture *capture, struct captured *ret);
 
 /* Detects whether a text file is a dump or plain hex. Returns 0, or -1 and sets `error`. */
 int capture_text_open(struct capture *capture);
@@ -79,13 +78,3 @@ bool capture_datagram(uint32_t link_type, const uint8_t *packet, size_t length,
                       struct captured *ret);
 /* Like capture_datagram(), but tries the common link types in turn. */
 bool capture_guess_datagram(const uint8_t *packet, size_t length, struct captured *ret);
-
-/* A decompressor, such as zcat. */
-struct unpack {
-    FILE *file; /* the decompressed data */
-    pid_t pid;
-};
-
-/* Starts `program` with `packed`, which must be seekable, as its input. Returns 0 or -errno. */
-int unpack_start(struct unpack *unpack, const char *program, FILE *packed);
-void unpack_stop(struct unpack *unpack);

@@ -20,6 +20,7 @@
 #include "conf/members.h"
 #include "decode/command.h"
 #include "decode_text.h"
+#include "shared/output.h"
 #include "wire/beacon.h"
 
 static void show_contact(const struct decode_text *text, const char *label, struct conf *conf,
@@ -306,7 +307,7 @@ static uint64_t decode_each(struct decoder *decoder, int *ret_result)
     struct captured captured;
     uint64_t count = 0;
 
-    while ((*ret_result = capture_next(&decoder->capture, &captured)) == 1) {
+    while ((*ret_result = decoder->capture.next(&decoder->capture, &captured)) == 1) {
         if (count > 0)
             (void)fputc('\n', decoder->text.out);
         decode_text_captured(&decoder->text, ++count, &captured);
@@ -322,16 +323,17 @@ static uint64_t decode_each(struct decoder *decoder, int *ret_result)
 static uint64_t decode_file(struct decoder *decoder, FILE *file, uint16_t port, int *ret_result)
 {
     struct capture *capture = &decoder->capture;
-    struct unpack unpack = {0};
+    struct output unpacked = {0};
     uint64_t count = 0;
 
     *ret_result = capture_open(capture, file, port);
-    if (capture->decompressor != NULL && unpack_start(&unpack, capture->decompressor, file) == 0)
-        *ret_result = capture_open(capture, unpack.file, port);
+    if (capture->decompressor != NULL && lseek(fileno(file), 0, SEEK_SET) == 0)
+        unpacked = output_filter((const char *[]){capture->decompressor, NULL}, fileno(file), -1);
+    if (unpacked.stream != NULL)
+        *ret_result = capture_open(capture, unpacked.stream, port);
     if (*ret_result == 0)
         count = decode_each(decoder, ret_result);
-    if (unpack.file != NULL)
-        unpack_stop(&unpack);
+    (void)output_close(unpacked); /* ends a decompressor that is still writing */
     return count;
 }
 

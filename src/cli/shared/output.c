@@ -7,22 +7,28 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-struct output output_open(const char *const arguments[])
+struct output output_filter(const char *const arguments[], int input, int errors)
 {
     struct output ret = {0};
     int ends[2];
 
     if (pipe2(ends, O_CLOEXEC) < 0)
         return ret;
-    const int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
-
-    ret.pid = launch_spawn(arguments, (int[]){-1, ends[1], null});
-    if (null >= 0)
-        (void)close(null);
+    ret.pid = launch_spawn(arguments, (int[]){input, ends[1], errors});
     (void)close(ends[1]);
-    ret.stream = fdopen(ends[0], "r");
+    ret.stream = ret.pid > 0 ? fdopen(ends[0], "r") : NULL;
     if (ret.stream == NULL)
         (void)close(ends[0]);
+    return ret;
+}
+
+struct output output_open(const char *const arguments[])
+{
+    const int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    const struct output ret = output_filter(arguments, -1, null);
+
+    if (null >= 0)
+        (void)close(null);
     return ret;
 }
 

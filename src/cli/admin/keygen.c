@@ -6,11 +6,11 @@
  */
 #include "admin/command.h"
 #include "conf/key.h"
+#include "shared/file_mode.h"
 #include "text/buffer.h"
 
 #include <assert.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <sodium.h>
 #include <stdbool.h>
 #include <string.h>
@@ -50,40 +50,6 @@ static int refuse_file(const char *path, int reason, FILE *err)
     return CLI_REFUSED;
 }
 
-static bool write_all(int fd, const char *text, size_t length)
-{
-    while (length > 0) {
-        const ssize_t written = write(fd, text, length);
-        if (written < 0 && errno == EINTR)
-            continue;
-        if (written <= 0)
-            return false;
-        text += written;
-        length -= (size_t)written;
-    }
-    return true;
-}
-
-/* Creates `path` with mode 0600. An existing file is never overwritten, since it may hold the key
- * of a running cluster. */
-static int write_new_file(const char *path, const char *line, FILE *err)
-{
-    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-
-    if (fd < 0)
-        return refuse_file(path, errno, err);
-    bool written = write_all(fd, line, strlen(line)) && fsync(fd) == 0;
-    int reason = errno;
-    if (close(fd) != 0 && written) {
-        reason = errno;
-        written = false;
-    }
-    if (written)
-        return CLI_DONE;
-    (void)unlink(path);
-    return refuse_file(path, reason, err);
-}
-
 /* Warns early about a world-readable output file, which the daemon would refuse. */
 static void warn_if_readable(FILE *out, FILE *err)
 {
@@ -101,7 +67,7 @@ int keygen_command(const struct invocation *invocation)
     const struct cli_streams *streams = &invocation->streams;
     uint8_t key[KEY_BYTES];
     char line[CONF_KEY_TEXT + 1];
-    int code = CLI_DONE;
+    int error = 0;
 
     if (sodium_init() < 0)
         return CLI_FAIL(CLI_REFUSED, streams->err, "cannot get random numbers from the kernel");
@@ -109,14 +75,14 @@ int keygen_command(const struct invocation *invocation)
     conf_key_text(key, line);
     (void)buffer_append(line, sizeof(line), "\n");
     if (invocation->operand != NULL) {
-        code = write_new_file(invocation->operand, line, streams->err);
+        error = file_mode_write_private(invocation->operand, line);
     } else {
         warn_if_readable(streams->out, streams->err);
         (void)fputs(line, streams->out);
     }
     sodium_memzero(key, sizeof(key));
     sodium_memzero(line, sizeof(line));
-    return code;
+    return error == 0 ? CLI_DONE : refuse_file(invocation->operand, -error, streams->err);
 }
 
 /* Parses exactly one key: with two it would be unclear which public key is wanted. */

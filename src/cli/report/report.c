@@ -9,12 +9,12 @@
 #include "redact.h"
 #include "report/command.h"
 #include "shared/duration.h"
+#include "shared/file_mode.h"
 #include "status/command.h"
 #include "status/peer.h"
 #include "text/textfile.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -234,30 +234,21 @@ static char *build_report(const struct invocation *invocation)
     return ret;
 }
 
-/* Writes a new file. Refuses an existing one, which another user might own or be able to read. */
-static int write_file(const char *path, const char *text, FILE *err)
-{
-    const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-    FILE *file = fd >= 0 ? fdopen(fd, "w") : NULL;
-
-    if (file == NULL || fputs(text, file) == EOF || fclose(file) != 0)
-        return CLI_FAIL(CLI_REFUSED, err,
-                        "cannot write %s: %s; choose a new file in a writable directory", path,
-                        strerror(errno));
-    return CLI_DONE;
-}
-
 int report_command(const struct invocation *invocation)
 {
     char *text = build_report(invocation);
-    int code = CLI_DONE;
+    int error = 0;
 
     if (text == NULL)
         return CLI_FAIL(CLI_REFUSED, invocation->streams.err, "out of memory");
     if (invocation->operand != NULL)
-        code = write_file(invocation->operand, text, invocation->streams.err);
+        error = file_mode_write_private(invocation->operand, text);
     else
         (void)fputs(text, invocation->streams.out);
     free(text);
-    return code;
+    if (error < 0)
+        return CLI_FAIL(CLI_REFUSED, invocation->streams.err,
+                        "cannot write %s: %s; choose a new file in a writable directory",
+                        invocation->operand, strerror(-error));
+    return CLI_DONE;
 }

@@ -32,31 +32,19 @@ static bool split(const char *text, char *host, size_t size, const char **port)
     return end[0] == '\0' || end[0] == ':';
 }
 
-static bool parse_port(const char *text, uint16_t *ret)
-{
-    uint64_t value;
-
-    if (strlen(text) > strlen("65535") || !number_parse(text, UINT16_MAX, &value))
-        return false;
-    *ret = (uint16_t)value;
-    return true;
-}
-
 bool listen_parse(const char *text, union endpoint *ret)
 {
     char host[INET6_ADDRSTRLEN];
     const char *port_text;
-    uint16_t port = LISTEN_PORT_DEFAULT;
+    uint64_t port = LISTEN_PORT_DEFAULT;
+    struct conf_address address;
 
     if (!split(text, host, sizeof(host), &port_text) ||
-        (port_text != NULL && !parse_port(port_text, &port)))
+        (port_text != NULL &&
+         (strlen(port_text) > strlen("65535") || !number_parse(port_text, UINT16_MAX, &port))) ||
+        !conf_address_parse(strcmp(host, "localhost") == 0 ? "127.0.0.1" : host, &address))
         return false;
-    struct conf_address address = {.family = strchr(host, ':') != NULL ? AF_INET6 : AF_INET};
-
-    if (inet_pton(address.family, strcmp(host, "localhost") == 0 ? "127.0.0.1" : host,
-                  address.bytes) != 1)
-        return false;
-    (void)endpoint_fill(&address, port, ret);
+    (void)endpoint_fill(&address, (uint16_t)port, ret);
     return true;
 }
 
@@ -82,15 +70,14 @@ void listen_describe(int fd, char text[static LISTEN_TEXT_MAX])
 {
     union endpoint endpoint = {0};
     socklen_t length = sizeof(endpoint);
-    char host[INET6_ADDRSTRLEN] = "";
+    struct conf_address address = {0};
 
     (void)getsockname(fd, &endpoint.any, &length);
-    if (endpoint.any.sa_family == AF_INET) {
-        (void)inet_ntop(AF_INET, &endpoint.v4.sin_addr, host, sizeof(host));
-        (void)snprintf(text, LISTEN_TEXT_MAX, "http://%s:%u/", host, ntohs(endpoint.v4.sin_port));
-    } else {
-        (void)inet_ntop(AF_INET6, &endpoint.v6.sin6_addr, host, sizeof(host));
-        (void)snprintf(text, LISTEN_TEXT_MAX, "http://[%s]:%u/", host,
+    (void)endpoint_read(&endpoint.any, &address);
+    if (address.family == AF_INET)
+        (void)snprintf(text, LISTEN_TEXT_MAX, "http://%s:%u/", CONF_ADDRESS_STRING(&address),
+                       ntohs(endpoint.v4.sin_port));
+    else
+        (void)snprintf(text, LISTEN_TEXT_MAX, "http://[%s]:%u/", CONF_ADDRESS_STRING(&address),
                        ntohs(endpoint.v6.sin6_port));
-    }
 }

@@ -197,6 +197,18 @@ def test_second_signal_ends_the_wait_for_the_kernel_lease(make_cluster):
     cluster.wait_until(has_ended, "the daemon ends", seconds=8)
 
 
+def test_the_engine_ignores_signals_to_its_process_group(make_cluster):
+    """Ctrl-C and systemd signal every process, but only the parent may stop the engine."""
+    cluster = make_cluster(2)
+    cluster.start()
+    cluster.settle("n1")
+    engine = cluster["n1"].engine_pid()
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGPIPE):
+        network.kill([engine], number)
+    cluster.settle("n1")
+    assert cluster["n1"].engine_pid() == engine
+
+
 def without_socket_diagnostics(make_cluster, error):
     """Only conns opens such a socket."""
     cluster = make_cluster(2)

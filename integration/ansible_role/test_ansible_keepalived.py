@@ -495,6 +495,7 @@ def test_a_service_that_is_down_is_restored_without_the_lost_holder(pair):
     pair.hosts["n1"].run("disable", "--now", "vipgossipd")
 
 
+@pytest.mark.two_holders("keepalived starts beside the lost holder")
 def test_the_remedy_for_a_host_that_is_lost_in_the_rollback_works(pair):
     start_keepalived(pair)
     result = play_with_a_failing_standby(pair, losing(pair, "n1", "Start keepalived on the holder"))

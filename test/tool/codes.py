@@ -22,6 +22,7 @@ core = found(r'X\(\w+,[\s\\]+"([a-z_]+)",', "src/core/include/core/action.h")
 values = found(r"\.reason_code = ([^,;}]*)", "src/daemon/engine/*/*.c")
 reasons = {*core, *re.findall(r'"(\w+)"', " ".join(values))}
 problems = {*found(r'(?:WARNING\(|CRITICAL\(|PROBLEM\(status,)\s*"(\w+)"', "src/cli/status/*/*.c"),
+            *found(r'\[IPC_MISTAKE_\w+\] =\s+\{"(\w+)"', "src/cli/status/*/*.c"),
             *found(r'"problem_codes",\s*"(\w+)"', "src/cli/serve/*.c")}
 legacy = set(found(r'\{"(\w+)",', "src/cli/shared/legacy.c"))
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_library(status
   SOURCES command.c perfdata.c status_notes.c
-          problems/problems.c problems/problems_conflict.c problems/problems_egress.c
+          problems/problems.c problems/problems_conflict.c
           problems/problems_node.c problems/problems_outage.c problems/problems_pool.c
           problems/problems_redundancy.c problems/problems_view.c problems/problems_vip.c
           problems/problems_weight.c

@@ -13,7 +13,6 @@
  *   problems_node        rules about peers and their configurations
  *   problems_vip         rules about one VIP
  *   problems_pool        rules about pools and labels
- *   problems_egress      rules about the label vipgossip.egress
  *   problems_conflict    rules about conflicts over an address or a name
  *   problems_redundancy  rules about the next failover
  *   problems_weight      the remedy for a failed check with a weight

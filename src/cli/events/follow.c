@@ -11,6 +11,7 @@
 #include "shared/client.h"
 #include "shared/json_field.h"
 #include "status/snapshot.h"
+#include "text/buffer.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -55,21 +56,16 @@ static void set_addresses(const struct snapshot *facts, const struct snapshot_vi
     const json_t *vips = json_object_get(facts->json, "vips");
     const json_t *list =
         json_object_get(json_array_get(vips, (size_t)(vip - facts->vips)), "addresses");
-    char *text = NULL;
-    size_t size = 0;
-    FILE *out = open_memstream(&text, &size);
+    char text[CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT] = "";
 
-    if (out == NULL)
-        return;
     for (size_t i = 0; i < json_array_size(list); i++) {
         const char *address = json_string_value(json_array_get(list, i));
 
         if (address != NULL)
-            (void)fprintf(out, "%s%.*s", i > 0 ? " " : "", (int)strcspn(address, "/"), address);
+            (void)buffer_append(text, sizeof(text), "%s%.*s", i > 0 ? " " : "",
+                                (int)strcspn(address, "/"), address);
     }
-    if (fclose(out) == 0)
-        set_variable("ADDRESSES", text);
-    free(text);
+    set_variable("ADDRESSES", text);
 }
 
 /* Sets the environment and executes the program, in the child process. `is_lost` means that the

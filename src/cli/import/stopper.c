@@ -343,7 +343,9 @@ static bool accept_check(const struct conf *conf, const struct conf_check *check
                     "check %s: %s stops keepalived, and %s. After the "
                     "migration, the VIP would stay on a host whose service is dead.\n"
                     "Make sure that 'exit 1' follows that command, as in: "
-                    "{ systemctl stop keepalived; exit 1; }%s",
+                    "{ systemctl stop keepalived; exit 1; }\n"
+                    "For a database, also set preempt_delay = never in its vip section, or a "
+                    "repaired node takes the VIP back with old data.%s",
                     check->name, finding.place,
                     finding.is_failure_enough ? "does not fail afterwards"
                                               : "the check's weight does not move the VIP",

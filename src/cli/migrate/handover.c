@@ -77,7 +77,9 @@ static bool accept_options(const struct predecessor *old, FILE *err)
                     "would stay on this host and never fail over.\n"
                     "Remove that option, usually from /etc/default/keepalived or "
                     "/etc/sysconfig/keepalived, and restart keepalived. Do that on the backups "
-                    "first, because a master's restart interrupts its clients for a few seconds.",
+                    "first, because a master's restart interrupts its clients for a few seconds.\n"
+                    "That restart also moves the VIPs. For a database, stop keepalived on the "
+                    "backups before it, and leave it stopped.",
                     old->daemon.pid);
 }
 

@@ -101,7 +101,7 @@ field(ProtoField.uint32, "record.inventory", "Version of its inventory", base.HE
 field(ProtoField.uint32, "record.take", "Take of a VIP (twice its number, plus 1 if own)")
 field(ProtoField.uint32, "record.pause", "Part of X that tolerates a pause (ms)")
 field(ProtoField.uint64, "record.contact", "Contact of a VIP (neighbour, flags, reach)", base.HEX)
-field(ProtoField.uint32, "record.traits", "Traits (1: has a webhook)", base.HEX)
+field(ProtoField.uint32, "record.traits", "Traits (1: has a webhook, 2: may promote)", base.HEX)
 field(ProtoField.uint32, "record.delay", "Delay of a VIP (seconds, unaffected, kind)", base.HEX)
 id_field("unheard.node", "Node")
 id_field("unheard.relay", "Relay that it chose")

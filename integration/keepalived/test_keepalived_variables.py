@@ -168,6 +168,17 @@ def test_a_node_with_a_notify_script_does_not_take_the_vip_back(run, previous):
     assert run.cluster.holders(VIP) == {"n2"}
 
 
+@timing.sensitive()
+def test_a_node_does_not_take_the_vip_back_if_only_its_peer_has_a_notify_script(run):
+    nodes = [run("n2", KEEPALIVED_PRIORITY="100", KEEPALIVED_NOTIFY="/bin/true",
+                 KEEPALIVED_CHECK_SCRIPT="true")]
+    run.cluster.wait_holder("n2")
+    nodes.append(run("n1", KEEPALIVED_PRIORITY="200", KEEPALIVED_CHECK_SCRIPT="true"))
+    wait_well(run, nodes)
+    time.sleep(2)
+    assert run.cluster.holders(VIP) == {"n2"}
+
+
 def test_a_notify_script_sees_the_containers_variables_but_no_key_and_a_check_sees_none(run):
     key = lab_cluster.KEY_EXAMPLE
     theirs = {"TOKEN": lab_cluster.keygen().strip(), "HOOK_URL": "a b=c", "PATH": container.PATH,

@@ -436,7 +436,7 @@ def _traits():
     def with_traits(value):
         return _changed(lambda all_: [*all_, *BEFORE_PAUSE, 0, [], value])
 
-    for name, value in (("none", 0), ("a webhook", 1), ("unused bits", 2**32 - 2)):
+    for name, value in (("none", 0), ("a webhook", 1), ("promotes", 2), ("unused bits", 2**32 - 4)):
         yield _pass(f"traits: {name}", ["F3"], with_traits(value))
     for value in (2**32, None):
         yield _fail(f"traits: {value}", ["F3"], with_traits(value))

@@ -14,7 +14,7 @@ MAC_MAX = 2**48 - 1
 MAC_GROUP = 2**40
 CONTACT_MAX = 2**40 - 1
 CONTACT_UNUSED = 0x80
-TRAIT_WEBHOOK = 1
+TRAITS = {"has_webhook": 1, "may_promote": 2}
 DELAY_MAX = 2**20 - 1
 
 # (key, least, most), in the order of the elements.
@@ -170,7 +170,8 @@ def decode(data):
     if count > listed + 9:
         _decode_contacts(reader, record)
     if count > listed + 10:
-        record.update({"has_webhook": 1} if reader.integer(0, ID_MAX) & TRAIT_WEBHOOK else {})
+        traits = reader.integer(0, ID_MAX)
+        record.update({name: 1 for name, bit in TRAITS.items() if traits & bit})
     if count > listed + 11:
         _decode_delays(reader, record)
         reader.skip(count - listed - 12)
@@ -221,7 +222,7 @@ def _appended(record):
     if "pause_ms" in record:
         appended += [_per_vip(record, "take"), record["pause_ms"]]
         contacts = _per_vip(record, "contact")
-        traits = TRAIT_WEBHOOK if record.get("has_webhook") else 0
+        traits = sum(bit for name, bit in TRAITS.items() if record.get(name))
         if delays := _per_vip(record, "delay"):
             return [*appended, contacts, traits, delays]
         if traits:

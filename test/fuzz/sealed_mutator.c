@@ -43,6 +43,7 @@ static void draw_pause_and_contacts(uint64_t *state, struct record *ret)
 {
     ret->has_takes = true;
     ret->has_pause = true;
+    ret->may_promote = draw(state) % 2 == 0;
     ret->has_webhook = draw(state) % 2 == 0;
     ret->pause_ms = (uint32_t)(draw(state) % (ret->next_ms + 1));
     for (uint8_t i = 0; i < ret->vip_count; i++) {

@@ -132,12 +132,24 @@ static void keep_later(struct delay_finding *longest, enum delay_kind kind, stru
             kind, kind == DELAY_BOOTED ? VIP_READY_NO : VIP_READY_VACANT, reasons[kind], until};
 }
 
+/* Only the replica may have the script that promotes it. The returning primary has old data all the
+ * same. */
+static bool heeds_promoter(const struct core *core, uint8_t vip)
+{
+    if (!core->config.heeds_promoter || core->config.vips[vip].is_pooled)
+        return false;
+    EACH_BIT (node, members_live(core) & ~BIT(core->config.self))
+        if (core->members[node].record.may_promote)
+            return true;
+    return false;
+}
+
 static void add_preemption_delays(const struct core *core, uint8_t vip,
                                   struct delay_finding *longest)
 {
     const struct delay *delay = &core->delays[vip];
     keep_later(longest, is_pending(core, startup_ends(core)) ? DELAY_STARTED : DELAY_PREEMPT,
-               delay->ready_at);
+               heeds_promoter(core, vip) ? mono_add(core->now, DELAY_NEVER_NS) : delay->ready_at);
     if (!is_pending(core, mono_max(delay->steady_at, unchecked_ends(core, vip))))
         return;
     const uint8_t holder = election_other_holder(core, vip);

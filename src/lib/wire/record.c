@@ -41,6 +41,7 @@ _Static_assert(REACH_GATEWAY == REACH_MASK, "a reach has two bits");
 
 /* The only trait so far. Bits without a meaning are ignored [SPEC F3]. */
 #define TRAIT_WEBHOOK 1U
+#define TRAIT_PROMOTE 2U
 
 /* One number holds a VIP's delay [SPEC F10]. */
 #define KIND_MASK        7U
@@ -92,12 +93,17 @@ static bool has_any(const struct record *record,
     return false;
 }
 
+static uint8_t traits_number(const struct record *record)
+{
+    return (record->has_webhook ? TRAIT_WEBHOOK : 0) | (record->may_promote ? TRAIT_PROMOTE : 0);
+}
+
 /* Counts the optional elements up to the last one that is set [SPEC F6]. */
 static unsigned count_optional(const struct record *record)
 {
     if (record->has_pause && has_any(record, delay_number))
         return RECORD_OPTIONAL;
-    if (record->has_pause && record->has_webhook)
+    if (record->has_pause && traits_number(record) != 0)
         return 11;
     if (record->has_pause)
         return has_any(record, contact_number) ? 10 : 9;
@@ -277,7 +283,7 @@ bool record_encode(const struct record *record, struct buffer *buffer)
     if (optional > 9)
         failed |= encode_per_vip(&packer, record, contact_number);
     if (optional > 10)
-        failed |= msgpack_pack_uint8(&packer, record->has_webhook ? TRAIT_WEBHOOK : 0);
+        failed |= msgpack_pack_uint8(&packer, traits_number(record));
     if (optional > 11)
         failed |= encode_per_vip(&packer, record, delay_number);
     return failed == 0;
@@ -467,8 +473,9 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
         ret->pause_ms = (uint32_t)cursor_uint(&cursor, (struct cursor_range){0, ret->next_ms});
     if (elements > RECORD_ELEMENTS + 9)
         decode_contacts(&cursor, ret);
-    ret->has_webhook =
-        elements > RECORD_ELEMENTS + 10 && (cursor_uint(&cursor, any_u32) & TRAIT_WEBHOOK) != 0;
+    const uint64_t traits = elements > RECORD_ELEMENTS + 10 ? cursor_uint(&cursor, any_u32) : 0;
+    ret->has_webhook = (traits & TRAIT_WEBHOOK) != 0;
+    ret->may_promote = (traits & TRAIT_PROMOTE) != 0;
     if (elements > RECORD_ELEMENTS + 11)
         decode_delays(&cursor, ret);
     if (elements > RECORD_ELEMENTS + RECORD_OPTIONAL)

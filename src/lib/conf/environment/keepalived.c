@@ -338,15 +338,6 @@ static void tolerate_pauses(const struct image_variable *all, struct conf *conf)
         conf->pause_tolerance_ns = span_min(down_ns - conf->interval_ns, CONF_PAUSE_MAX_NS);
 }
 
-/* A delay stands for nopreempt, because `preempt` would have to match on all nodes. */
-static uint64_t default_delay_ns(const struct image_variable *all, const struct conf *conf)
-{
-    if (keepalived_notify_runs(all) && image_has_nopreempt(all) &&
-        getenv("VIPGOSSIP_PREEMPT") == NULL)
-        return DELAY_NEVER_NS;
-    return sees_service(conf) ? 0 : IMAGE_PREEMPT_DELAY_S * NS_PER_S;
-}
-
 /* A notify script may promote a database. With one, the VIP makes no move that keepalived would not
  * have made. */
 static int finish(const struct image_variable *all, struct conf_target *target)
@@ -358,10 +349,13 @@ static int finish(const struct image_variable *all, struct conf_target *target)
         tolerate_pauses(all, conf);
     if (getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
-    const uint64_t delay_ns = default_delay_ns(all, conf);
+    conf->heeds_promoter = image_has_nopreempt(all) && getenv("VIPGOSSIP_PREEMPT") == NULL;
+    conf->may_promote = conf->heeds_promoter && keepalived_notify_runs(all);
+    /* A delay stands for nopreempt, because `preempt` would have to match on all nodes. */
+    const uint64_t usual_ns = sees_service(conf) ? 0 : IMAGE_PREEMPT_DELAY_S * NS_PER_S;
     for (int i = 0; i < conf->vip_count; i++)
         if (conf->vips[i].preempt && conf->vips[i].pool == 0)
-            conf->vips[i].preempt_delay_ns = delay_ns;
+            conf->vips[i].preempt_delay_ns = conf->may_promote ? DELAY_NEVER_NS : usual_ns;
     return 0;
 }
 

@@ -173,6 +173,7 @@ void vector_json_read_record(const json_t *json, struct record *ret)
     ret->inventory = (uint32_t)json_integer_value(json_object_get(json, "inventory"));
     ret->has_takes = json_object_get(json, "has_takes") != NULL;
     ret->has_webhook = json_object_get(json, "has_webhook") != NULL;
+    ret->may_promote = json_object_get(json, "may_promote") != NULL;
     ret->has_pause = json_object_get(json, "pause_ms") != NULL;
     ret->pause_ms = (uint32_t)json_integer_value(json_object_get(json, "pause_ms"));
     if (json_object_get(json, "anchor") != NULL)
@@ -332,7 +333,7 @@ static json_t *write_record(const struct record *record)
     bool has_anchor = memcmp(record->anchor, none, sizeof(none)) != 0;
     return json_pack(
         "{s:o, s:o, s:o, s:i, s:i, s:o, s:i, s:o, s:o, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, s:o*, "
-        "s:o*, s:o*, s:o*}",
+        "s:o*, s:o*, s:o*, s:o*}",
         "node", id(record->node), "incarnation", number(record->incarnation), "seq",
         number(record->seq), "interval_ms", (int)record->interval_ms, "next_ms",
         (int)record->next_ms, "config", id(record->config), "flags", record->flags, "unheard",
@@ -344,7 +345,8 @@ static json_t *write_record(const struct record *record)
         record->inventory == 0 ? NULL : json_integer(record->inventory), "has_takes",
         record->has_takes ? json_integer(1) : NULL, "pause_ms",
         record->has_pause ? json_integer(record->pause_ms) : NULL, "has_webhook",
-        record->has_webhook ? json_integer(1) : NULL);
+        record->has_webhook ? json_integer(1) : NULL, "may_promote",
+        record->may_promote ? json_integer(1) : NULL);
 }
 
 static json_t *write_question(const struct message_probe *probe)

@@ -272,6 +272,8 @@ struct conf {
     bool hook_is_cloud;     /* the hook is vipgossip-cloud */
     bool webhook_is_hook;   /* stands in for the shipped script, so it gets the hook's events */
     bool has_hook_timeout;  /* set explicitly, so it also ends a container's notify script */
+    bool may_promote;       /* the old container had nopreempt, and has a notify script */
+    bool heeds_promoter;    /* it had nopreempt, which applies again beside such a node */
     uint64_t hook_timeout_ns;
     struct conf_words webhook; /* the URL, also if it comes from the file; count 0: none */
     char webhook_file[CONF_PATH_MAX + 1];

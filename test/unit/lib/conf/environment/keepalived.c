@@ -270,7 +270,22 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
             "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2 10.0.0.3", "VIPGOSSIP_KEY=" KEY,
             "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", cases[i].variables[0], cases[i].variables[1], NULL});
         assert_int_equal(conf.vips[0].preempt_delay_ns, cases[i].delay_ns);
+        assert_int_equal(conf.may_promote, cases[i].delay_ns == DELAY_NEVER_NS);
         assert_int_equal(conf.pause_tolerance_ns, cases[i].tolerance_ms * NS_PER_MS);
+    }
+}
+
+static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(void **state)
+{
+    const char *const more[] = {NULL, "KEEPALIVED_STATE=MASTER", "VIPGOSSIP_PREEMPT=yes",
+                                "VIPGOSSIP_PREEMPT_DELAY=1s"};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(more) / sizeof(more[0]); i++) {
+        read_good_environment((const char *const[]){
+            "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2", "VIPGOSSIP_KEY=" KEY,
+            "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", more[i], NULL});
+        assert_int_equal(conf.heeds_promoter, more[i] == NULL);
     }
 }
 
@@ -470,6 +485,7 @@ int main(void)
         cmocka_unit_test(test_the_state_breaks_the_tie_in_our_own_list_of_peers),
         cmocka_unit_test(test_a_script_is_found_in_each_usual_form),
         cmocka_unit_test(test_a_script_that_runs_keeps_the_old_images_timing_unless_overridden),
+        cmocka_unit_test(test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt),
         cmocka_unit_test(test_a_script_changes_no_setting_that_must_match_on_all_nodes),
         cmocka_unit_test(test_the_addresses_of_a_pool_get_the_script_only_without_a_vip),
         cmocka_unit_test(test_what_cannot_be_is_refused_with_the_remedy),

@@ -229,11 +229,11 @@ static void note_heirs(struct core *core, uint8_t vip)
  * this node can end the split brain [SPEC R167]. */
 static void yield_to_occupant(struct core *core, uint8_t vip, uint8_t node)
 {
-    struct arbiter *arbiter = &core->arbiters[vip];
+    const struct arbiter *arbiter = &core->arbiters[vip];
     if (mono_reached(core->now, core->conflicts[vip].yields_until) ||
         (arbiter->state != VIP_HOLDING && !arbiter->adding))
         return;
-    macs_to_bytes(macs_for_vip(core, node, vip), arbiter->answered_mac);
+    claim_answered(core, vip, macs_for_vip(core, node, vip));
     vip_remove_addresses(core, vip);
     vip_fault(core, vip, REASON_ADDRESS_USED, 0);
 }

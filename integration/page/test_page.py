@@ -120,7 +120,7 @@ def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(
 
     three["n2"].kill()
     page.wait_text("#headline", "^Cannot connect to vipgossipd$")
-    assert "start vipgossipd" in page.text("#problems")
+    assert page.text("#problems code") == "systemctl start vipgossipd"
     assert page.text("#level") == "UNKNOWN"
     assert page.run("return document.title").startswith("?")
     # The picture of the past is grey.
@@ -236,7 +236,7 @@ def test_without_its_server_the_page_shows_no_green_picture(three, serve, browse
     browser.wait_text("#headline", HELD_BY_N1)
     assert server.close() == 0
     browser.wait_text("#headline", "^vipgossip serve is not responding$")
-    browser.wait_text("#problems", "vipgossip serve is running|systemctl status vipgossip-serve")
+    browser.wait_text("#problems", "systemctl status vipgossip-serve")
     for scheme in ("dark", "light"):
         browser.scheme(scheme)
         assert browser.run(CONTRAST) >= 4.5

@@ -8,12 +8,11 @@ import signal
 import socket
 import subprocess
 import time
-import types
 import urllib.request
 
 import pytest
 
-from lab import paths, timing, web
+from lab import paths, timing
 
 VIP = "10.77.0.100"
 CONNECTIONS = 1000
@@ -107,34 +106,17 @@ def test_without_a_daemon_it_says_so_and_finds_the_next_one(two, serve):
     assert (code, json.loads(text)["status"]) == (503, "unknown")
     assert json.loads(text)["problem_codes"] == ["no_daemon"]
     assert "cannot connect to vipgossipd" in json.loads(text)["problems"][0]
-    remedy = json.loads(text)["problem_remedies"][0]
-    assert "start vipgossipd" in remedy
-    assert f"\n  Fix: {remedy}" in server.ask("/metrics")[2]
+    assert "'systemctl start vipgossipd'" in json.loads(text)["problem_remedies"][0]
+    assert "\n  Fix: run 'systemctl start vipgossipd'" in server.ask("/metrics")[2]
     assert server.ask("/")[0] == 200
     two.start("n2")
     two.wait_until(lambda: server.ask("/status")[0] == 200, "the new daemon is asked")
 
 
-@pytest.mark.parametrize("has_systemd", [False, True])
-def test_systemctl_is_advised_only_on_a_host_with_systemd(tmp_path, has_systemd):
-    script = """mount -t tmpfs none /run; mount -t tmpfs none /etc
-                mkdir -p /etc/systemd/system "$0"; touch /etc/systemd/system/vipgossipd.service
-                exec "$@" """
-    sign = "/run/systemd/system" if has_systemd else "/run/other"
-    stopped = types.SimpleNamespace(directory=tmp_path, socket="/run/control.sock")
-    server = web.Serve(stopped, tool=("unshare", "--mount", "sh", "-ec", script, sign, paths.TOOL))
-    try:
-        remedy = json.loads(server.ask("/status")[2])["problem_remedies"][0]
-    finally:
-        assert server.close() == 0
-    assert "start vipgossipd" in remedy
-    assert ("systemctl" in remedy) == has_systemd
-
-
 def test_a_frozen_daemon_is_to_be_restarted(two, serve):
     server = serve(two["n2"])
     two["n2"].kill(signal.SIGSTOP)
-    two.wait_until(lambda: "restart vipgossipd" in str(
+    two.wait_until(lambda: "systemctl restart vipgossipd" in str(
         json.loads(server.ask("/status")[2])["problem_remedies"]), "it advises a restart")
 
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "upstream.h"
 
-#include "host/installed.h"
 #include "ipc/control.h"
 #include "shared/client.h"
 #include "status/problems.h"
@@ -15,17 +14,11 @@
 
 /* --- one request on the control socket (ipc/control.h) --- */
 
-/* Only the daemon knows whether it runs in a container, so each remedy covers that case too. */
-static const struct upstream_advice with_unit = {
-    .start = "run 'systemctl start vipgossipd' or start the vipgossip container",
-    .restart = "run 'systemctl restart vipgossipd' or restart the vipgossip container",
-    .read_log = "read 'journalctl -u vipgossipd' or the container's log",
-};
-static const struct upstream_advice without_unit = {
-    .start = "start vipgossipd or the vipgossip container",
-    .restart = "restart vipgossipd or the vipgossip container",
-    .read_log = "read the log of vipgossipd or of its container",
-};
+/* Advice for the user. Only the daemon knows whether it runs in a container, so each text covers
+ * both cases. */
+#define ADVICE_START    "run 'systemctl start vipgossipd' or start the vipgossip container"
+#define ADVICE_RESTART  "run 'systemctl restart vipgossipd' or restart the vipgossip container"
+#define ADVICE_READ_LOG "read 'journalctl -u vipgossipd' or the container's log"
 
 /* A request and its replies. It frees itself once `poll` is closed. */
 struct exchange {
@@ -77,21 +70,20 @@ static void describe(struct upstream_failure *ret, const char *problem, const ch
     ret->remedy = remedy;
 }
 
-static void describe_connect_error(struct upstream_failure *ret, const struct upstream *upstream,
-                                   int error)
+static void describe_connect_error(struct upstream_failure *ret, const char *socket, int error)
 {
     if (error == EACCES || error == EPERM)
         describe(ret, "no access to the control socket",
                  "run 'vipgossip serve' as a member of the socket's group, usually vipgossip");
     else if (error == EAGAIN)
         describe(ret, "vipgossipd is not responding: it hangs, is frozen or has too many clients",
-                 upstream->advice->restart);
+                 ADVICE_RESTART);
     else if (error == ENOMEM)
         describe(ret, "vipgossip serve is out of memory", "free some memory on this host");
     else
-        describe(ret, "cannot connect to vipgossipd", upstream->advice->start);
+        describe(ret, "cannot connect to vipgossipd", ADVICE_START);
     (void)buffer_append(ret->problem, sizeof(ret->problem), ": %s (%s)", uv_strerror(-error),
-                        upstream->socket);
+                        socket);
 }
 
 /* Sends a request for the callbacks in `plan`. Returns NULL and `why` if that fails. */
@@ -114,7 +106,7 @@ static struct exchange *exchange_start(struct exchange plan, const char *request
     if (result == 0)
         client_close(&plan.client);
     free(exchange);
-    describe_connect_error(why, upstream, result < 0 ? -result : ENOMEM);
+    describe_connect_error(why, upstream->socket, result < 0 ? -result : ENOMEM);
     return NULL;
 }
 
@@ -132,7 +124,6 @@ void upstream_init(struct upstream *upstream, uv_loop_t *loop, const char *socke
     upstream->timeout.data = upstream;
     upstream->loop = loop;
     upstream->socket = socket;
-    upstream->advice = installed_lacks_units("") ? &without_unit : &with_unit;
 }
 
 static void set_facts(struct upstream *upstream, json_t *facts)
@@ -157,7 +148,7 @@ static void on_facts(struct upstream *upstream, json_t *facts)
 
 static void on_status_failed(struct upstream *upstream, const char *why)
 {
-    describe(&upstream->error, why, upstream->advice->read_log);
+    describe(&upstream->error, why, ADVICE_READ_LOG);
     set_facts(upstream, NULL);
 }
 
@@ -166,7 +157,7 @@ static void on_timeout(uv_timer_t *timer)
     struct upstream *upstream = timer->data;
 
     describe(&upstream->error, "vipgossipd is not responding: it hangs or is frozen",
-             upstream->advice->restart);
+             ADVICE_RESTART);
     set_facts(upstream, NULL);
 }
 
@@ -237,7 +228,7 @@ static void on_events_failed(struct upstream *upstream, const char *why)
 {
     exchange_stop(&upstream->follower);
     upstream->tried_ms = uv_now(upstream->loop);
-    describe(&upstream->events_error, why, upstream->advice->read_log);
+    describe(&upstream->events_error, why, ADVICE_READ_LOG);
     upstream->changed(upstream->arg);
 }
 

@@ -19,12 +19,6 @@ struct upstream_failure {
     const char *remedy; /* a string literal */
 };
 
-struct upstream_advice {
-    const char *start;
-    const char *restart;
-    const char *read_log;
-};
-
 /* The buffer holds all events that the daemon may replay, or the oldest would look new. */
 #define UPSTREAM_EVENTS_MAX  CONTROL_EVENTS_MAX
 #define UPSTREAM_EVENT_BYTES 8192 /* limit per event; real ones are far smaller */
@@ -38,8 +32,7 @@ enum upstream_state {
 struct upstream {
     uv_loop_t *loop;
     const char *socket;
-    const struct upstream_advice *advice; /* the remedies that fit this host */
-    void (*changed)(void *arg);           /* there is new data, or a request has failed */
+    void (*changed)(void *arg); /* there is new data, or a request has failed */
     void *arg;
 
     uv_timer_t timeout;
@@ -56,7 +49,6 @@ struct upstream {
     uint64_t replay_next;              /* the event after the one that was last replayed */
 };
 
-/* Looks at files, so it must be called before the sandbox is set up. */
 void upstream_init(struct upstream *upstream, uv_loop_t *loop, const char *socket);
 
 /* Requests the status for a client that asked at loop time `requested_ms`, unless the cached one is

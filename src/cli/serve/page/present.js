@@ -4,9 +4,10 @@ const POLL_MS = 1000;
 const STALE_MS = 6000; // well above the server's KEEPALIVE_MS
 
 function noServer() {
-  let remedy = "run 'systemctl status vipgossip-serve'";
-  if (facts && facts.container) remedy = 'check the container that serves this page';
-  else if (facts && facts.lacks_units) remedy = 'check that vipgossip serve is running';
+  const remedy =
+    facts && facts.container
+      ? 'check the container that serves this page'
+      : "run 'systemctl status vipgossip-serve'";
   return {
     problem: 'vipgossip serve is not responding',
     remedy: `check that ${here()} is up and reachable, then ${remedy} there`,

@@ -3,6 +3,7 @@
  * `vipgossip report`: this node's status, doctor results, events, versions and configuration, and
  * what the other nodes last reported. The text is built in memory, and then redacted as a whole.
  */
+#include "common/clock.h"
 #include "conf/conf.h"
 #include "doctor/command.h"
 #include "events/command.h"
@@ -19,7 +20,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
-#include <time.h>
 
 #define CONFIGURATION_MAX 262144
 
@@ -46,17 +46,11 @@ static void print_system(FILE *out)
 
 static void print_head(FILE *out)
 {
-    const time_t now = time(NULL);
-    struct tm utc;
-    char text[32] = "";
-
-    if (gmtime_r(&now, &utc) != NULL)
-        (void)strftime(text, sizeof(text), "%Y-%m-%dT%H:%M:%SZ", &utc);
     (void)fprintf(
         out,
-        "vipgossip report, created %s. Keys, passwords and program arguments are " SECRET_HIDDEN
+        "vipgossip report, created %.19sZ. Keys, passwords and program arguments are " SECRET_HIDDEN
         ".\n\nvipgossip  %s\n",
-        text, VG_VERSION);
+        clock_utc_text(clock_wall_ms()).text, VG_VERSION);
     print_system(out);
 }
 

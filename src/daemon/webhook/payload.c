@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "webhook/payload.h"
 
+#include "common/clock.h"
 #include "common/number.h"
 #include "conf/url.h"
+#include "text/buffer.h"
 
 #include <ctype.h>
 #include <jansson.h>
@@ -170,18 +172,6 @@ static void write_line(const struct conf *conf, const struct bulletin *bulletin,
                    bulletin->node, conf->cluster, when);
 }
 
-/* Returns the time as `vipgossip events --json` has it. */
-static json_t *make_time(int64_t wall_ms)
-{
-    const time_t seconds = (time_t)(wall_ms / 1000);
-    char when[TIME_MAX] = "";
-    struct tm utc;
-
-    if (gmtime_r(&seconds, &utc) != NULL)
-        (void)strftime(when, sizeof when, "%Y-%m-%dT%H:%M:%S", &utc);
-    return json_sprintf("%s.%03dZ", when, (int)(wall_ms % 1000));
-}
-
 static json_t *list_addresses(const struct conf_address *addresses, unsigned count)
 {
     json_t *list = json_array();
@@ -203,11 +193,6 @@ static json_t *make_addresses(const struct conf *conf, const struct fact *fact)
                           conf->vips[vip].address_count);
 }
 
-static const char *or_null(const char *text)
-{
-    return text[0] != '\0' ? text : NULL;
-}
-
 static json_t *with_key(json_t *object, const char *key, json_t *value)
 {
     (void)json_object_set_new(object, key, value);
@@ -219,14 +204,14 @@ static json_t *make_fact(const struct conf *conf, const struct fact *fact)
     // clang-format off
     return json_pack("{s:s, s:s?, s:o, s:s, s:s?, s:s, s:s?, s:s?, s:s*}",
                      "event", fact->event,
-                     "vip", or_null(fact->vip),
+                     "vip", buffer_or_null(fact->vip),
                      "addresses", make_addresses(conf, fact),
                      "state", fact->state,
-                     "holder", or_null(fact->holder),
+                     "holder", buffer_or_null(fact->holder),
                      "reason", fact->reason,
-                     "check", or_null(fact->check),
-                     "peer", or_null(fact->peer),
-                     "service", or_null(fact->service));
+                     "check", buffer_or_null(fact->check),
+                     "peer", buffer_or_null(fact->peer),
+                     "service", buffer_or_null(fact->service));
     // clang-format on
 }
 
@@ -239,7 +224,7 @@ static json_t *make_event(const struct conf *conf, const struct bulletin *bullet
 
     for (size_t i = 0; i < bulletin->other_count; i++)
         (void)json_array_append_new(facts, make_fact(conf, &bulletin->others[i]));
-    (void)json_object_set_new(event, "time", make_time(bulletin->wall_ms));
+    (void)json_object_set_new(event, "time", json_string(clock_utc_text(bulletin->wall_ms).text));
     (void)json_object_set_new(event, "node", json_string(bulletin->node));
     (void)json_object_set_new(event, "cluster", json_string(conf->cluster));
     return with_key(with_key(event, "text", text), "facts", facts);

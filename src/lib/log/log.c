@@ -13,10 +13,10 @@
 #include <sys/stat.h>
 #include <sys/uio.h>
 #include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "common/array.h"
+#include "common/clock.h"
 #include "text/utf8.h"
 
 /* The syslog identifier of all the daemon's processes. */
@@ -158,20 +158,13 @@ static bool can_write(void)
 static size_t line_begin(enum log_level level, char *line, size_t size)
 {
     const bool is_named = level <= LOG_LEVEL_WARNING || level == LOG_LEVEL_DEBUG;
-    struct timespec now = {0};
-    struct tm calendar = {0};
-    char date[32] = "";
 
     if (log_state.journal) {
         (void)snprintf(line, size, "<%d>", levels[level].syslog);
         return strlen(line);
     }
-    (void)clock_gettime(CLOCK_REALTIME, &now);
-    /* Use UTC, so that the logs of several nodes line up and no time zone file is needed. */
-    (void)gmtime_r(&now.tv_sec, &calendar);
-    (void)strftime(date, sizeof(date), "%Y-%m-%dT%H:%M:%S", &calendar);
-    (void)snprintf(line, size, "%s.%03ldZ %s: %s%s", date, now.tv_nsec / 1000000, log_state.program,
-                   is_named ? levels[level].word : "", is_named ? ": " : "");
+    (void)snprintf(line, size, "%s %s: %s%s", clock_utc_text(clock_wall_ms()).text,
+                   log_state.program, is_named ? levels[level].word : "", is_named ? ": " : "");
     return strlen(line);
 }
 

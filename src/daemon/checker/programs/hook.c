@@ -121,11 +121,6 @@ static void make_environment(const struct hook *hook, const struct ipc_hook_call
     environment->list[count + 1] = NULL;
 }
 
-static json_t *text_or_null(const char *text)
-{
-    return text[0] != '\0' ? json_string(text) : json_null();
-}
-
 static json_t *list_addresses(const struct ipc_hook_call *call)
 {
     json_t *list = json_array();
@@ -138,13 +133,13 @@ static json_t *list_addresses(const struct ipc_hook_call *call)
 /* Returns the event as one line of JSON, which the caller frees, or NULL if out of memory. */
 static char *make_input(const struct hook *hook, const struct ipc_hook_call *call)
 {
-    json_t *object = json_pack(
-        "{s:s, s:o, s:o, s:s, s:o, s:s, s:s, s:s, s:o, s:o, s:s, s:s*}", "event", hook->event,
-        "vip", text_or_null(call->vip), "addresses", list_addresses(call), "state", call->state,
-        "holder", text_or_null(call->holder), "reason", call->reason, "node", hook->node, "cluster",
-        hook->conf->cluster, "check", text_or_null(call->check), "peer", text_or_null(call->peer),
-        "text", describe_event(hook, call).text, "service",
-        call->service[0] != '\0' ? call->service : NULL);
+    json_t *object =
+        json_pack("{s:s, s:s?, s:o, s:s, s:s?, s:s, s:s, s:s, s:s?, s:s?, s:s, s:s*}", "event",
+                  hook->event, "vip", buffer_or_null(call->vip), "addresses", list_addresses(call),
+                  "state", call->state, "holder", buffer_or_null(call->holder), "reason",
+                  call->reason, "node", hook->node, "cluster", hook->conf->cluster, "check",
+                  buffer_or_null(call->check), "peer", buffer_or_null(call->peer), "text",
+                  describe_event(hook, call).text, "service", buffer_or_null(call->service));
     char *text = object != NULL ? json_dumps(object, JSON_COMPACT) : NULL;
     char *line = NULL;
 

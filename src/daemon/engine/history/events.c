@@ -2,27 +2,15 @@
 #include "history/events.h"
 
 #include <sodium.h>
-#include <stdio.h>
 #include <string.h>
-#include <time.h>
 
-#define TIME_TEXT  48
+#include "common/bytes.h"
+#include "common/clock.h"
+
 #define HEAD_BYTES 2 /* the length prefix */
 #define LENGTH_MAX UINT16_MAX
 /* Extra space freed when the buffer is full, so that the remaining events rarely have to move. */
 #define SLACK_BYTES (EVENTS_BYTES_MAX / 8)
-
-/* Formats a time as RFC 3339 in UTC, so that the events of all hosts are comparable. */
-static void time_text(int64_t wall_ms, char text[static TIME_TEXT])
-{
-    time_t seconds = (time_t)(wall_ms / 1000);
-    struct tm utc;
-    char date[32];
-
-    (void)gmtime_r(&seconds, &utc);
-    (void)strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%S", &utc);
-    (void)snprintf(text, TIME_TEXT, "%s.%03dZ", date, (int)(wall_ms % 1000));
-}
 
 struct events_fields events_fields(const struct change *change, const struct conf *conf)
 {
@@ -46,11 +34,8 @@ struct events_fields events_fields(const struct change *change, const struct con
 
 void events_pack_fields(const struct events_fields *fields, int64_t wall_ms, struct pack *pack)
 {
-    char time[TIME_TEXT];
-
-    time_text(wall_ms, time);
     pack_map(pack);
-    pack_key_text(pack, "time", time);
+    pack_key_text(pack, "time", clock_utc_text(wall_ms).text);
     pack_key_text(pack, "kind", fields->kind);
     pack_key_text(pack, "vip", fields->vip);
     pack_key_text(pack, "node", fields->node);
@@ -85,7 +70,7 @@ void events_pack_entry(const struct events_entry *entry, const struct conf *conf
 
 static size_t length_at(const struct events *events, size_t at)
 {
-    return (size_t)(uint8_t)events->bytes[at] << 8U | (uint8_t)events->bytes[at + 1];
+    return bytes_get16((const uint8_t *)events->bytes + at);
 }
 
 static size_t shift_offset(size_t offset, size_t dropped)
@@ -114,8 +99,7 @@ static size_t insert_event(struct events *events, size_t at, const char *event, 
     char *place = events->bytes + at;
 
     memmove(place + HEAD_BYTES + length, place, events->length - at);
-    place[0] = (char)(length >> 8U);
-    place[1] = (char)(length & 0xffU);
+    bytes_put((uint8_t *)place, HEAD_BYTES, length);
     memcpy(place + HEAD_BYTES, event, length);
     events->length += HEAD_BYTES + length;
     return HEAD_BYTES + length;

@@ -31,9 +31,7 @@ static uint64_t max_gap(const struct episode *episode)
     if (episode->count < FEW_EVENTS)
         return FEW_EVENTS_GAP_NS;
     const uint64_t gap_ns = span_ns / (episode->count - 1) * GAP_FACTOR;
-    if (gap_ns < GAP_MIN_NS)
-        return GAP_MIN_NS;
-    return span_min(gap_ns, GAP_MAX_NS);
+    return span_min(span_max(gap_ns, GAP_MIN_NS), GAP_MAX_NS);
 }
 
 uint32_t episode_count(const struct episode *episode, struct mono now)

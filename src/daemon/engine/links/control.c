@@ -77,7 +77,6 @@ struct control_client {
     unsigned handles;  /* libuv handles still open */
     size_t length;
     char request[CONTROL_REQUEST_MAX];
-    char discard[CONTROL_REQUEST_MAX]; /* discards input after the request, to detect EOF */
 };
 
 struct control_write {
@@ -276,12 +275,10 @@ static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
     struct control_client *client = handle->data;
 
     (void)suggested;
-    if (client->state == CLIENT_READING) {
-        *ret = uv_buf_init(client->request + client->length,
-                           (unsigned)(sizeof client->request - client->length));
-    } else {
-        *ret = uv_buf_init(client->discard, sizeof client->discard);
-    }
+    if (client->state != CLIENT_READING)
+        client->length = 0; /* input after the request is read only to detect EOF */
+    *ret = uv_buf_init(client->request + client->length,
+                       (unsigned)(sizeof client->request - client->length));
 }
 
 static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)

@@ -48,7 +48,9 @@ static void record_change(struct engine *engine, struct events_entry *entry, con
 {
     struct pack pack;
 
-    write_log(engine, &entry->change, entry->cause->text, detail);
+    write_log(engine, &entry->change,
+              entry->cause != NULL ? entry->cause->text : reason_text(entry->change.reason),
+              detail);
     (void)snprintf(entry->detail, sizeof entry->detail, "%.*s", (int)sizeof entry->detail - 1,
                    detail);
     pack_init(&pack);
@@ -73,18 +75,14 @@ static bool defer_suspicion(struct engine *engine, const struct change *change)
     }
     if (change->from == MEMBER_SUSPECT) {
         const int64_t since_ms = engine->report.suspected_ms[change->node];
-        struct events_entry entry = {.wall_ms = since_ms > engine->report.saved_ms
-                                                    ? since_ms
-                                                    : engine->report.saved_ms, /* stay in order */
-                                     .change = {.type = CHANGE_MEMBER,
-                                                .node = change->node,
-                                                .from = MEMBER_ALIVE,
-                                                .to = MEMBER_SUSPECT,
-                                                .reason = REASON_SILENT}};
-        const struct cause cause = cause_find(
-            &engine->conf, &entry.change, &(struct cause_move){.from = NODE_NONE, .to = NODE_NONE});
+        struct events_entry entry = {
+            .wall_ms = span_max_ms(since_ms, engine->report.saved_ms), /* stay in order */
+            .change = {.type = CHANGE_MEMBER,
+                       .node = change->node,
+                       .from = MEMBER_ALIVE,
+                       .to = MEMBER_SUSPECT,
+                       .reason = REASON_SILENT}};
 
-        entry.cause = &cause;
         record_change(engine, &entry, "");
     }
     return false;

@@ -23,6 +23,8 @@
 /* A check is stale once its result is this much overdue. If the process that runs the checks dies,
  * it restarts within a second or two, which is not worth a warning. */
 #define STALE_MS 5000
+/* A failover takes two intervals on average and five at worst; startup adds one more. */
+#define VACANT_INTERVALS 10
 
 void problems_find(const json_t *json, const char *socket, struct problems *ret)
 {
@@ -77,6 +79,14 @@ static void judge_reload(const struct view *view, const struct snapshot_reload *
     }
 }
 
+/* A node that waits for its own address serves no VIP, and knows of no other holder. */
+static bool has_waited_too_long(const struct snapshot *facts)
+{
+    if (facts->nodes_count > 1)
+        return facts->uptime_ms >= GRACE_MS;
+    return facts->interval_ms >= 0 && facts->uptime_ms > VACANT_INTERVALS * facts->interval_ms;
+}
+
 /* Returns true, after reporting why, if this node is still waiting to join. */
 static bool judge_waiting(const struct view *view)
 {
@@ -88,7 +98,8 @@ static bool judge_waiting(const struct view *view)
     if (view->facts->retry_ms >= 0) {
         report_idle_duplicate(view);
     } else {
-        const enum status status = problems_status_of_waiting(view);
+        const enum status status =
+            has_waited_too_long(view->facts) ? STATUS_CRITICAL : STATUS_WARNING;
 
         problems_add(view, PROBLEM(status, "waiting_for_address"), "%s waits for %s",
                      node != NULL ? node : "this host", waits_for);

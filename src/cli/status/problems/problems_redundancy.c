@@ -331,13 +331,3 @@ void problems_find_redundancy(const struct view *view)
         problems_remedy(view, "wait a few seconds");
     }
 }
-
-enum status problems_status_of_waiting(const struct view *view)
-{
-    const int64_t waited_ms = view->facts->uptime_ms;
-    const bool is_too_long = view->facts->nodes_count > 1
-                                 ? waited_ms >= GRACE_MS
-                                 : problems_is_vacant_too_long(view, waited_ms);
-
-    return is_too_long ? STATUS_CRITICAL : STATUS_WARNING;
-}

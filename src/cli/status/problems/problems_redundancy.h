@@ -8,6 +8,3 @@
 void problems_find_redundancy(const struct view *view);
 /* Reports what may spoil a failover although there are enough nodes. */
 void problems_find_weakness(const struct view *view);
-/* Returns the status of a node that is still waiting for its own address. It is CRITICAL once the
- * startup grace period is over, because the node serves no VIP and knows of no other holder. */
-enum status problems_status_of_waiting(const struct view *view);

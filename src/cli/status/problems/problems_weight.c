@@ -3,21 +3,6 @@
 
 #include "status/peer.h"
 
-static bool is_held_here(const struct view *view, const struct snapshot_vip *vip)
-{
-    return snapshot_equals(vip->holder, view->self);
-}
-
-/* Returns a VIP that this node holds although the check has failed, or NULL. */
-static const struct snapshot_vip *find_held_vip(const struct view *view,
-                                                const struct snapshot_check *check)
-{
-    EACH_VIP (vip, view->facts)
-        if (is_held_here(view, vip) && problems_check_applies(view->facts, check, vip))
-            return vip;
-    return NULL;
-}
-
 /* Returns whether the next holder runs this node's checks, and passes them all. A node whose
  * weighted check has failed still counts as healthy. */
 static bool would_be_served(const struct view *view, const struct snapshot_vip *vip)
@@ -33,7 +18,7 @@ static bool would_be_served(const struct view *view, const struct snapshot_vip *
 static struct advice_text offer_drain(const struct view *view)
 {
     EACH_VIP (vip, view->facts)
-        if (is_held_here(view, vip) && !would_be_served(view, vip))
+        if (snapshot_equals(vip->holder, view->self) && !would_be_served(view, vip))
             return advice_format("%s", "");
     return advice_format(". To move the VIP now, %s, and undrain it after the repair",
                          advice_run(view->facts, RUN_TOOL("drain"), view->self).text);
@@ -67,7 +52,7 @@ static struct advice_text explain_stay(const struct view *view, const struct sna
 
 void problems_remedy_weight(const struct view *view, const struct snapshot_check *check)
 {
-    const struct snapshot_vip *vip = find_held_vip(view, check);
+    const struct snapshot_vip *vip = problems_checked_vip(view, check, view->self);
     const struct advice_text drain = vip != NULL ? offer_drain(view) : advice_format("%s", "");
 
     if (check->weight > 0)

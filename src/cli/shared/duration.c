@@ -5,6 +5,7 @@
 #include "common/span.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 
 #define DURATION_MAX_MS INT64_C(86400000)
@@ -23,53 +24,49 @@ static const struct scale scales[] = {
     {60, "m", 1, "s"},
 };
 
-struct duration_text duration_from_ms(int64_t ms)
+__attribute__((format(printf, 1, 2))) static struct duration_text print(const char *format, ...)
 {
     struct duration_text ret;
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(ret.text, sizeof(ret.text), format, arguments);
+    va_end(arguments);
+    return ret;
+}
+
+struct duration_text duration_from_ms(int64_t ms)
+{
     const int64_t seconds = ms / 1000;
 
     if (ms < 0)
-        return (struct duration_text){"-"};
-    if (ms < 1000) {
-        (void)snprintf(ret.text, sizeof(ret.text), "%" PRId64 " ms", ms);
-        return ret;
-    }
-    if (ms < 10000) {
-        (void)snprintf(ret.text, sizeof(ret.text), "%" PRId64 ".%" PRId64 " s", seconds,
-                       ms % 1000 / 100);
-        return ret;
-    }
+        return print("-");
+    if (ms < 1000)
+        return print("%" PRId64 " ms", ms);
+    if (ms < 10000)
+        return print("%" PRId64 ".%" PRId64 " s", seconds, ms % 1000 / 100);
     for (size_t i = 0; i < ARRAY_SIZE(scales); i++) {
         const struct scale *scale = &scales[i];
+        const int64_t whole = seconds / scale->size_s;
         const int64_t rest = seconds % scale->size_s / scale->rest_s;
-        if (seconds < scale->size_s)
-            continue;
-        if (rest == 0)
-            (void)snprintf(ret.text, sizeof(ret.text), "%" PRId64 " %s", seconds / scale->size_s,
-                           scale->major);
-        else
-            (void)snprintf(ret.text, sizeof(ret.text), "%" PRId64 " %s %" PRId64 " %s",
-                           seconds / scale->size_s, scale->major, rest, scale->minor);
-        return ret;
+
+        if (whole > 0 && rest > 0)
+            return print("%" PRId64 " %s %" PRId64 " %s", whole, scale->major, rest, scale->minor);
+        if (whole > 0)
+            return print("%" PRId64 " %s", whole, scale->major);
     }
-    (void)snprintf(ret.text, sizeof(ret.text), "%" PRId64 " s", seconds);
-    return ret;
+    return print("%" PRId64 " s", seconds);
 }
 
 struct duration_text duration_from_us(int64_t us)
 {
-    struct duration_text ret;
-
-    if (us >= 10000)
-        return duration_from_ms(us / 1000);
     if (us < 0)
-        (void)snprintf(ret.text, sizeof(ret.text), "-");
-    else if (us < 1000)
-        (void)snprintf(ret.text, sizeof(ret.text), "%" PRId64 " us", us);
-    else
-        (void)snprintf(ret.text, sizeof(ret.text), "%" PRId64 ".%" PRId64 " ms", us / 1000,
-                       us % 1000 / 100);
-    return ret;
+        return print("-");
+    if (us < 1000)
+        return print("%" PRId64 " us", us);
+    if (us < 10000)
+        return print("%" PRId64 ".%" PRId64 " ms", us / 1000, us % 1000 / 100);
+    return duration_from_ms(us / 1000);
 }
 
 int64_t duration_parse_ms(const char *text)

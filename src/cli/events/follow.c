@@ -41,14 +41,6 @@ struct follower {
     int signal_fd;
 };
 
-static void set_variable(const char *name, const char *value)
-{
-    char variable[40];
-
-    (void)snprintf(variable, sizeof(variable), "VIPGOSSIP_%s", name);
-    (void)setenv(variable, value, 1);
-}
-
 /* Sets VIPGOSSIP_ADDRESSES as for the hook: space-separated, without prefix lengths. The addresses
  * are read from the JSON, because a VIP may have more than a snapshot_list holds. */
 static void set_addresses(const struct snapshot *facts, const struct snapshot_vip *vip)
@@ -65,7 +57,7 @@ static void set_addresses(const struct snapshot *facts, const struct snapshot_vi
             (void)buffer_append(text, sizeof(text), "%s%.*s", i > 0 ? " " : "",
                                 (int)strcspn(address, "/"), address);
     }
-    set_variable("ADDRESSES", text);
+    (void)setenv("VIPGOSSIP_ADDRESSES", text, 1);
 }
 
 /* Sets the environment and executes the program, in the child process. `is_lost` means that the
@@ -79,15 +71,17 @@ static _Noreturn void exec_program(const struct follower *follower, const struct
 
     for (size_t i = 0; i < invocation->operand_count && i < OPERANDS_MAX; i++)
         arguments[i] = strdup(invocation->operands[i]);
-    set_variable("EVENT", notified->state);
-    set_variable("VIP", notified->vip);
-    set_variable("STATE",
-                 is_lost ? notified->state : snapshot_text_or(snapshot_vip_states[vip->state], ""));
-    set_variable("HOLDER", is_lost ? "" : snapshot_text_or(vip->holder, ""));
-    set_variable("REASON", is_lost ? "no daemon answers" : snapshot_text_or(vip->reason, ""));
-    set_variable("NODE", snapshot_text_or(facts->node, ""));
-    set_variable("CLUSTER", snapshot_text_or(facts->cluster, ""));
-    set_variable("SERVICE", snapshot_text_or(vip->pool_service, ""));
+    (void)setenv("VIPGOSSIP_EVENT", notified->state, 1);
+    (void)setenv("VIPGOSSIP_VIP", notified->vip, 1);
+    (void)setenv("VIPGOSSIP_STATE",
+                 is_lost ? notified->state : snapshot_text_or(snapshot_vip_states[vip->state], ""),
+                 1);
+    (void)setenv("VIPGOSSIP_HOLDER", is_lost ? "" : snapshot_text_or(vip->holder, ""), 1);
+    (void)setenv("VIPGOSSIP_REASON",
+                 is_lost ? "no daemon answers" : snapshot_text_or(vip->reason, ""), 1);
+    (void)setenv("VIPGOSSIP_NODE", snapshot_text_or(facts->node, ""), 1);
+    (void)setenv("VIPGOSSIP_CLUSTER", snapshot_text_or(facts->cluster, ""), 1);
+    (void)setenv("VIPGOSSIP_SERVICE", snapshot_text_or(vip->pool_service, ""), 1);
     set_addresses(facts, vip);
     (void)sigprocmask(SIG_UNBLOCK, &follower->signals, NULL);
     (void)setpgid(0, 0);

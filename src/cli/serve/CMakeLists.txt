@@ -16,10 +16,4 @@ vg_library(serve
        PkgConfig::MICROHTTPD PkgConfig::JANSSON PkgConfig::SODIUM PkgConfig::SECCOMP)
 
 # `vipgossip serve` executes this program, the only one that links libmicrohttpd.
-add_executable(vipgossip-serve main.c)
-target_compile_definitions(vipgossip-serve PRIVATE _GNU_SOURCE)
-target_link_libraries(vipgossip-serve PRIVATE vg_serve)
-target_link_options(vipgossip-serve PRIVATE -Wl,--as-needed)
-set_target_properties(vipgossip-serve PROPERTIES
-                      RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/libexec)
-install(TARGETS vipgossip-serve DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/vipgossip)
+vg_helper(serve SOURCES main.c LINK vg_serve)

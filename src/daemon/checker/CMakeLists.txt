@@ -19,10 +19,4 @@ vg_library(checker
 
 # vipgossipd starts this program if the configuration needs it. In the daemon, only it and
 # vipgossip-webhook link libcurl or jansson.
-add_executable(vipgossip-checker main.c)
-target_compile_definitions(vipgossip-checker PRIVATE _GNU_SOURCE)
-target_link_libraries(vipgossip-checker PRIVATE vg_checker)
-target_link_options(vipgossip-checker PRIVATE -Wl,--as-needed)
-set_target_properties(vipgossip-checker PROPERTIES
-                      RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/libexec)
-install(TARGETS vipgossip-checker DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/vipgossip)
+vg_helper(checker SOURCES main.c LINK vg_checker)

@@ -23,11 +23,6 @@ vg_library(engine
        PkgConfig::SODIUM)
 target_compile_definitions(vg_engine PRIVATE VG_VERSION="${PROJECT_VERSION}")
 
-# The engine parses network input, so it links only the libraries that it calls (--as-needed).
-add_executable(vipgossip-engine main.c)
-target_compile_definitions(vipgossip-engine PRIVATE _GNU_SOURCE)
-target_link_libraries(vipgossip-engine PRIVATE vg_engine)
-target_link_options(vipgossip-engine PRIVATE -Wl,--as-needed ${VG_WHOLE_PROGRAM})
-set_target_properties(vipgossip-engine PROPERTIES
-                      RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/libexec)
-install(TARGETS vipgossip-engine DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/vipgossip)
+# The engine parses network input, so it must link only the libraries that it calls.
+vg_helper(engine SOURCES main.c LINK vg_engine)
+target_link_options(vipgossip-engine PRIVATE ${VG_WHOLE_PROGRAM})

@@ -157,7 +157,7 @@ static int parse_header(struct conf_input *in)
     return 0;
 }
 
-static bool is_dns_name(const char *text)
+bool conf_is_dns_name(const char *text)
 {
     const char *label = text;
     do {
@@ -171,7 +171,7 @@ static bool is_dns_name(const char *text)
 
 static int parse_dns_name(struct conf_input *in)
 {
-    if (!is_dns_name(in->text))
+    if (!conf_is_dns_name(in->text))
         return conf_fail(in->place, "\"%.64s\" is not a DNS name; expected a name such as pi.hole",
                          in->text);
     return 0;

@@ -138,27 +138,13 @@ static int parse_program(struct conf_input *in)
     return 0;
 }
 
-/* Detects a label that is too long for DNS. Such a text may be a Docker Swarm join token. */
-static bool has_long_label(const char *text)
-{
-    for (; *text != '\0'; text += strspn(text, ".")) {
-        if (strcspn(text, ".") > CONF_LABEL_MAX)
-            return true;
-        text += strcspn(text, ".");
-    }
-    return false;
-}
-
-/* The last label of a host name is not numeric (RFC 1123 2.1); such a text is a mistyped
- * address. */
+/* The last label of a host name is not numeric (RFC 1123 2.1); such a text is a mistyped address.
+ * A long word may be a Docker Swarm join token. */
 static bool is_host_name(const char *text)
 {
-    const size_t length = strlen(text);
-    return length > 0 && length <= CONF_HOST_MAX &&
-           strspn(text, CONF_ALPHANUMERIC "._-") == length &&
-           strspn(text, "0123456789.") < length && text[0] != '.' && text[0] != '-' &&
-           strstr(text, "..") == NULL && !conf_typo_is_mistyped_address(text) &&
-           !has_long_label(text) && (strchr(text, '.') != NULL || !secret_has_any(text));
+    return conf_is_dns_name(text) && text[strspn(text, "0123456789.")] != '\0' && text[0] != '-' &&
+           !conf_typo_is_mistyped_address(text) &&
+           (strchr(text, '.') != NULL || !secret_has_any(text));
 }
 
 static int parse_join(struct conf_input *in)

@@ -177,18 +177,6 @@ static bool is_more_than_address(const char *text)
     return length > 0 && text[length] != '\0' && text[length + 1] != '\0';
 }
 
-static int address_parse_prefix(const struct conf_place *place, const char *text,
-                                const char *digits, struct conf_address *ret)
-{
-    uint64_t prefix = 0;
-    size_t length = digits_parse(digits, &prefix);
-    if (length == 0 || length > 3 || digits[length] != '\0' || prefix < 1 || prefix > ret->prefix)
-        return conf_fail(place, "\"%.64s\" has an invalid prefix length; expected /1 to /%u", text,
-                         ret->prefix);
-    ret->prefix = (uint8_t)prefix;
-    return 0;
-}
-
 /* Parses a unicast address with an optional prefix length. */
 static int address_parse(const struct conf_place *place, const char *text, struct conf_address *ret)
 {
@@ -208,8 +196,12 @@ static int address_parse(const struct conf_place *place, const char *text, struc
                          "\"%.64s\" is not an IP address; expected IPv4 such as 192.168.4.3 or "
                          "IPv6 such as 2001:db8::3",
                          text);
-    if (text[length] == '/' && address_parse_prefix(place, text, text + length + 1, ret) < 0)
-        return -1;
+    uint64_t prefix = ret->prefix;
+    if (text[length] == '/' &&
+        conf_value_number(NULL, text + length + 1, (struct conf_range){1, prefix}, &prefix) < 0)
+        return conf_fail(place, "\"%.64s\" has an invalid prefix length; expected /1 to /%u", text,
+                         ret->prefix);
+    ret->prefix = (uint8_t)prefix;
     const char *what = conf_address_special_kind(ret);
     return what != NULL ? conf_fail(place, "%.64s is %s; expected a unicast address", text, what)
                         : 0;

@@ -134,10 +134,8 @@ static void note_tested_unit(const struct conf_check *check, const char *vip, co
 static void note_services(const struct conf *conf, const struct conf_check *check,
                           const struct notes *notes)
 {
-    for (int vip = 0; vip < conf->vip_count; vip++) {
+    EACH_BIT (vip, conf_check_vips(conf, check)) {
         const struct conf_words *units = &conf->vips[vip].services;
-        if (check->vips != 0 && (check->vips >> vip & 1) == 0)
-            continue;
         for (unsigned i = 0; i < units->count; i++) {
             const char *unit = conf_word(conf, units, i);
             if (tests_unit(conf, check, unit)) {

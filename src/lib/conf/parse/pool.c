@@ -108,14 +108,6 @@ static int fail_overlap(const struct conf_input *in, const struct conf_vip *owne
                      text, owner->name);
 }
 
-static int fail_limit(const struct conf_input *in, const char *text)
-{
-    return conf_fail(in->place,
-                     "too many addresses at %s; each address of a pool is a VIP, and the limit is "
-                     "%d VIPs, which leaves %d for this pool",
-                     text, VIPS_MAX, VIPS_MAX - in->target->vip);
-}
-
 static int add_address(const struct conf_input *in, const struct conf_address *address)
 {
     const struct conf_vip *owner = conf_find_vip(in->conf, address, "");
@@ -127,7 +119,10 @@ static int add_address(const struct conf_input *in, const struct conf_address *a
     if (conf_address_is_link_local_v6(address))
         return conf_fail(in->place, "%s is link-local, which a label cannot request", text);
     if (in->target->vip + in->conf->vips[in->target->vip].address_count == VIPS_MAX)
-        return fail_limit(in, text);
+        return conf_fail(in->place,
+                         "too many addresses at %s; each address of a pool is a VIP, and the limit "
+                         "is %d VIPs, which leaves %d for this pool",
+                         text, VIPS_MAX, VIPS_MAX - in->target->vip);
     return conf_value_add_vip_address(in, conf_address_text(address, true, text));
 }
 

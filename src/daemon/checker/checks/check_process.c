@@ -12,8 +12,6 @@
 #include "host/proc.h"
 #include "text/textfile.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -38,28 +36,6 @@ static enum presence print_result(enum presence presence, const char *const word
 
 #define RESULT(presence, ...) print_result(presence, (const char *const[]){__VA_ARGS__, NULL})
 
-/* Reads up to `size` - 1 bytes of a regular file and appends a NUL. Returns the length or
- * -errno. */
-static long read_file(const char *path, char *ret, size_t size)
-{
-    /* open() must not wait for the writer of a named pipe. */
-    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-    struct stat status;
-    ssize_t length;
-
-    if (fd < 0)
-        return -errno;
-    if (fstat(fd, &status) < 0)
-        length = -errno;
-    else if (!S_ISREG(status.st_mode))
-        length = -ENOTSUP;
-    else
-        length = textfile_read_fd(fd, ret, size);
-    (void)close(fd);
-    ret[length > 0 ? length : 0] = '\0';
-    return length;
-}
-
 /* Reads /proc/PID/NAME. Returns false if the process is gone or hidden. */
 static bool read_proc(const char *pid, const char *name, char *ret, size_t size)
 {
@@ -68,7 +44,7 @@ static bool read_proc(const char *pid, const char *name, char *ret, size_t size)
     if (strlen(pid) + strlen(name) + sizeof("/proc//") > sizeof(path))
         return false;
     (void)stpcpy(stpcpy(stpcpy(stpcpy(path, "/proc/"), pid), "/"), name);
-    return read_file(path, ret, size) > 0;
+    return textfile_read(path, 0, ret, size) > 0;
 }
 
 /* Parses /proc/PID/stat, "PID (NAME) STATE ...", where NAME may contain any character. */
@@ -141,10 +117,11 @@ static enum presence find_by_pidfile(const char *path)
 {
     char text[PID_TEXT_MAX];
     char comm[COMM_MAX + 1];
-    const long length = read_file(path, text, sizeof(text));
+    struct stat status;
 
-    if (length == -ENOTSUP)
+    if (stat(path, &status) == 0 && !S_ISREG(status.st_mode))
         return RESULT(NOT_RUNNING, path, " is not a regular file");
+    const ssize_t length = textfile_read(path, 0, text, sizeof(text));
     if (length < 0)
         return RESULT(NOT_RUNNING, path, ": ", strerrordesc_np((int)-length));
     const char *pid = cut_leading_number(text);

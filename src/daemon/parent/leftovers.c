@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
-#include "leftovers.h"
+/* leftovers: the addresses of a killed keepalived container never expire, and no node would claim a
+ * VIP that a host already has. */
+#include "parent.h"
 
 #include "common/clock.h"
 #include "host/leftover.h"

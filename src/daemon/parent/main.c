@@ -51,12 +51,6 @@ static int test_configuration(const struct conf *conf, const char *file, bool ve
     return fflush(stdout) == 0 ? START_EXIT_OK : START_EXIT_FAILED;
 }
 
-static void log_note(void *arg, const char *text)
-{
-    (void)arg;
-    log_warning("%s", text);
-}
-
 static void report_error(const struct options *options, const char *text)
 {
     if (options->action == OPTIONS_TEST)
@@ -91,7 +85,7 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
         return test_configuration(conf, file, options->verbose);
     if (options->action == OPTIONS_GROUPS)
         return groups_join(conf) == 0 ? START_EXIT_OK : START_EXIT_FAILED;
-    conf_environment_notes(file, log_note, NULL);
+    conf_environment_notes(file, reload_log_note, NULL);
     if (file == NULL)
         locate_adapt_conf(conf);
     log_set_level(options->verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);

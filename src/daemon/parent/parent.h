@@ -162,6 +162,7 @@ void reload_members(struct parent *parent, const struct conf *conf);
 bool reload_is_under_way(const struct parent *parent);
 void reload_step(struct parent *parent);
 void reload_close(struct parent *parent);
+conf_noter reload_log_note;
 /* Logs a warning for each setting that will not work as written. Call it after each read. */
 void reload_log_notes(const struct conf *conf);
 
@@ -173,6 +174,10 @@ void seeds_end(struct parent *parent);
 /* Confines the child that parses DNS replies to what getaddrinfo() needs. Above all, it can no
  * longer read the key file or run programs. Returns 0 or -errno. */
 int resolver_confine(const struct privilege_user *user);
+
+/* Deletes the VIPs that a killed keepalived container has left, unless a VRRP daemon runs or the
+ * host may need one of them. Logs each deletion and each failure. Needs CAP_NET_ADMIN. */
+void leftovers_delete(const struct conf *conf);
 
 /* Prepares the table of children and the sockets between them. Returns 0 or -errno. */
 int children_init(struct parent *parent);

@@ -192,17 +192,13 @@ static void retain_interfaces(const struct parent *parent, struct ipc_setup *set
 
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++) {
         const struct conf_vip *after = &setup->conf.vips[vip];
+        const int was = conf_vip_index(conf, after->name);
 
-        for (unsigned was = 0; was < conf->vip_count; was++) {
-            const struct conf_vip *before = &conf->vips[was];
-
-            if (strcmp(before->name, after->name) == 0 &&
-                strcmp(before->interface, after->interface) == 0 &&
-                conf_address_equal(&conf->addresses[before->address_first],
-                                   &setup->conf.addresses[after->address_first]))
-                memcpy(setup->interfaces[vip], parent->keeper_state.interfaces[was],
-                       sizeof(setup->interfaces[vip]));
-        }
+        if (was >= 0 && strcmp(conf->vips[was].interface, after->interface) == 0 &&
+            conf_address_equal(conf_first_address(conf, (unsigned)was),
+                               conf_first_address(&setup->conf, vip)))
+            memcpy(setup->interfaces[vip], parent->keeper_state.interfaces[was],
+                   sizeof(setup->interfaces[vip]));
     }
 }
 
@@ -350,7 +346,7 @@ static void handle_report(struct parent *parent)
         fail(parent, error.text);
 }
 
-static void log_note(void *arg, const char *text)
+void reload_log_note(void *arg, const char *text)
 {
     (void)arg;
     log_warning("%s", text);
@@ -358,8 +354,8 @@ static void log_note(void *arg, const char *text)
 
 void reload_log_notes(const struct conf *conf)
 {
-    conf_pause_notes(conf, log_note, NULL);
-    conf_notes_logged(conf, log_note, NULL);
+    conf_pause_notes(conf, reload_log_note, NULL);
+    conf_notes_logged(conf, reload_log_note, NULL);
 }
 
 /* Completes a reload after the keeper and the engine have switched. */

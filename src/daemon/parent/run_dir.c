@@ -97,8 +97,9 @@ static int bind_with_mode(int fd, const struct sockaddr_un *address)
     return listen(fd, CONTROL_SLOTS_MAX) < 0 ? -errno : 0;
 }
 
-/* The caller has locked the directory, so two daemons that start at once take turns. */
-static int open_locked(const struct sockaddr_un *address, int *ret_fd)
+/* Returns the socket or -errno. The caller has locked the directory, so two daemons that start at
+ * once take turns. */
+static int open_locked(const struct sockaddr_un *address)
 {
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     int result = fd < 0 ? -errno : remove_stale(address);
@@ -107,23 +108,20 @@ static int open_locked(const struct sockaddr_un *address, int *ret_fd)
         result = bind_with_mode(fd, address);
     if (result < 0 && fd >= 0)
         (void)close(fd);
-    *ret_fd = fd;
-    return result;
+    return result < 0 ? result : fd;
 }
 
 int control_socket_try(const char *path)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const int directory = open_directory(path);
-    int result = directory;
-    int fd = -1;
 
+    if (directory < 0)
+        return directory;
     (void)snprintf(address.sun_path, sizeof(address.sun_path), "%s", path);
-    if (directory >= 0) {
-        result = flock(directory, LOCK_EX) < 0 ? -errno : open_locked(&address, &fd);
-        (void)close(directory);
-    }
-    return result < 0 ? result : fd;
+    const int result = flock(directory, LOCK_EX) < 0 ? -errno : open_locked(&address);
+    (void)close(directory);
+    return result;
 }
 
 int control_socket_open(const char *path)
@@ -165,9 +163,8 @@ uint64_t abstain_duration_ms(const struct abstain_note *note, const char *boot_i
     if (note == NULL || strcmp(note->boot_id, boot_id) != 0)
         return LEASE_MAX_MS;
     const uint64_t former_ms = note->former_ms > now_ms ? note->former_ms - now_ms : 0;
-    const uint64_t abstain_ms = note->lease_ms > former_ms ? note->lease_ms : former_ms;
 
-    return abstain_ms < LEASE_MAX_MS ? abstain_ms : LEASE_MAX_MS;
+    return span_min(span_max(note->lease_ms, former_ms), LEASE_MAX_MS);
 }
 
 /* Reads the first line of a file, without the newline. */

@@ -19,7 +19,6 @@
 #include "parent.h"
 
 #include "boot.h"
-#include "leftovers.h"
 
 #include "common/clock.h"
 #include "common/fd.h"

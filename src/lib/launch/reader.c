@@ -2,6 +2,7 @@
 #include "launch/reader.h"
 
 #include "common/clock.h"
+#include "common/fd.h"
 #include "common/span.h"
 
 #include <errno.h>
@@ -49,14 +50,6 @@ static _Noreturn void child_main(int fd, const struct reader_job *job, pid_t par
     _exit(0);
 }
 
-/* Closes the pipe. The child may still have to be reaped. */
-static void close_pipe(struct reader *reader)
-{
-    if (reader->fd >= 0)
-        (void)close(reader->fd);
-    reader->fd = -1;
-}
-
 /* Explains why the child exited without a report. */
 static void explain_exit(const struct launch_end *end, const struct reader_job *job,
                          struct conf_error *error)
@@ -82,7 +75,7 @@ static enum reader_state give_up(struct reader *reader, bool is_late, struct con
     struct launch_end end;
     const bool ended = launch_stop(&reader->child, is_late ? 0 : KILLED_WAIT_MS, &end);
 
-    close_pipe(reader);
+    fd_close(&reader->fd);
     if (ended)
         explain_exit(&end, &reader->job, error);
     else
@@ -133,7 +126,7 @@ enum reader_state reader_step(struct reader *reader, struct conf_error *error)
     if (reader->length < job->size)
         return READER_WAITS;
     (void)launch_reap(&reader->child, KILLED_WAIT_MS, &end);
-    close_pipe(reader);
+    fd_close(&reader->fd);
     return READER_DONE;
 }
 
@@ -144,7 +137,7 @@ void reader_cancel(struct reader *reader)
     if (reader->child.pid == 0)
         return;
     (void)launch_stop(&reader->child, 0, &end);
-    close_pipe(reader);
+    fd_close(&reader->fd);
 }
 
 int reader_begin(struct reader *reader, const struct reader_job *job, struct conf_error *error)
@@ -171,7 +164,7 @@ int reader_begin(struct reader *reader, const struct reader_job *job, struct con
     else
         (void)conf_error_set(error, "%s: cannot start a process to read it: %s", job->input_name,
                              strerror(-result));
-    close_pipe(reader);
+    fd_close(&reader->fd);
     return -1;
 }
 

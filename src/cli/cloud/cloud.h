@@ -83,6 +83,8 @@ struct move {
 /* A step that does not return OUTCOME_DONE puts the reason into call->error. */
 typedef enum outcome provider_step(struct call *call, struct move *move);
 
+struct rest_reply;
+
 struct provider {
     const char *name;
     const char *api;
@@ -92,6 +94,8 @@ struct provider {
     provider_step *locate;  /* sets `place` */
     provider_step *assign;  /* assigns, or unassigns if `must_unassign`; may set it or `action` */
     provider_step *await;   /* polls `action` once; NULL if the API has no actions */
+    /* For rest_send(): records a reply whose status is not 2xx. */
+    enum outcome (*reject)(struct call *call, const struct rest_reply *reply);
 };
 
 extern const struct provider aws_provider;

@@ -8,8 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define PATH_BYTES 128
-
 /* Returns the seconds to wait. The burst limit sends Retry-After; the hourly limit sends a reset
  * time on the API's clock. */
 static int64_t rate_limit_s(const struct http_reply *reply)
@@ -19,20 +17,15 @@ static int64_t rate_limit_s(const struct http_reply *reply)
     return reply->date_s > 0 ? reply->reset_s - reply->date_s : 0;
 }
 
-static enum outcome request(struct call *call, const char *path, const char *body,
-                            struct rest_reply *ret)
+static enum outcome reject(struct call *call, const struct rest_reply *reply)
 {
-    const enum outcome outcome = rest_send(call, path, body, ret);
-
-    if (outcome != OUTCOME_DONE || ret->http.status / 100 == 2)
-        return outcome;
-    if (ret->http.status == 429)
-        http_throttle(call, rate_limit_s(&ret->http));
+    if (reply->http.status == 429)
+        http_throttle(call, rate_limit_s(&reply->http));
     /* Omit the error id of a 422: it says nothing useful, and `vipgossip status` has little
      * room. */
-    return http_reject(call, ret->http.status,
-                       ret->http.status == 422 ? "" : json_field_text_or(ret->json, "id", ""),
-                       json_field_text_or(ret->json, "message", ""));
+    return http_reject(call, reply->http.status,
+                       reply->http.status == 422 ? "" : json_field_text_or(reply->json, "id", ""),
+                       json_field_text_or(reply->json, "message", ""));
 }
 
 static const char *api_collection(const struct move *move)
@@ -43,12 +36,11 @@ static const char *api_collection(const struct move *move)
 static enum outcome locate(struct call *call, struct move *move)
 {
     struct rest_reply reply;
-    char path[PATH_BYTES];
-
-    (void)snprintf(path, sizeof(path), "/%s/%s", api_collection(move), move->address);
-    const enum outcome outcome = request(call, path, NULL, &reply);
+    const enum outcome outcome =
+        rest_send(call, NULL, &reply, "/%s/%s", api_collection(move), move->address);
     const json_t *ip =
         json_object_get(reply.json, move->ip.family == AF_INET ? "reserved_ip" : "reserved_ipv6");
+
     rest_set_place(move, json_object_get(json_object_get(ip, "droplet"), "id"));
     /* A locked address is being moved. If this node's action has completed, the lock is due to
      * another node's request, which the daemon deals with. */
@@ -74,12 +66,11 @@ static enum outcome judge_unprocessable(struct call *call, struct move *move, co
 static enum outcome assign(struct call *call, struct move *move)
 {
     struct rest_reply reply;
-    char path[PATH_BYTES];
     char body[CLOUD_ID_MAX + 40];
 
-    (void)snprintf(path, sizeof(path), "/%s/%s/actions", api_collection(move), move->address);
     (void)snprintf(body, sizeof(body), "{\"type\":\"assign\",\"droplet_id\":%s}", move->target);
-    enum outcome outcome = request(call, path, body, &reply);
+    enum outcome outcome =
+        rest_send(call, body, &reply, "/%s/%s/actions", api_collection(move), move->address);
     if (outcome == OUTCOME_DONE)
         outcome = rest_note_action(call, move, reply.json);
     else if (reply.http.status == 422)
@@ -91,16 +82,13 @@ static enum outcome assign(struct call *call, struct move *move)
 static enum outcome poll_action(struct call *call, struct move *move)
 {
     struct rest_reply reply;
-    char path[PATH_BYTES];
-
     /* The per-address endpoint needs no extra token scope, but exists for IPv4 only. */
-    if (move->ip.family == AF_INET)
-        (void)snprintf(path, sizeof(path), "/reserved_ips/%s/actions/%" PRId64, move->address,
-                       move->action);
-    else
-        (void)snprintf(path, sizeof(path), "/actions/%" PRId64, move->action);
-    enum outcome outcome = request(call, path, NULL, &reply);
+    enum outcome outcome = move->ip.family == AF_INET
+                               ? rest_send(call, NULL, &reply, "/reserved_ips/%s/actions/%" PRId64,
+                                           move->address, move->action)
+                               : rest_send(call, NULL, &reply, "/actions/%" PRId64, move->action);
     const json_t *action = json_object_get(reply.json, "action");
+
     move->is_completed = json_field_is(action, "status", "completed");
     if (reply.http.status == 404)
         outcome = OUTCOME_DONE; /* normal for a customer-owned prefix; the next lookup decides */
@@ -122,4 +110,5 @@ const struct provider digitalocean_provider = {
     .locate = locate,
     .assign = assign,
     .await = poll_action,
+    .reject = reject,
 };

@@ -12,19 +12,15 @@
 #define PAGES_MAX   100
 #define IPV6_PREFIX 64 /* a floating IPv6 is a whole network */
 
-static enum outcome request(struct call *call, const char *path, const char *body,
-                            struct rest_reply *ret)
+static enum outcome reject(struct call *call, const struct rest_reply *reply)
 {
-    const enum outcome outcome = rest_send(call, path, body, ret);
-    const json_t *error = json_object_get(ret->json, "error");
+    const json_t *error = json_object_get(reply->json, "error");
 
-    if (outcome != OUTCOME_DONE || ret->http.status / 100 == 2)
-        return outcome;
     /* The quota refills by one request per second. RateLimit-Reset is ignored, because it gives the
      * time of a full refill. */
-    if (ret->http.status == 429)
-        http_throttle(call, ret->http.retry_after_s);
-    return http_reject(call, ret->http.status, json_field_text_or(error, "code", ""),
+    if (reply->http.status == 429)
+        http_throttle(call, reply->http.retry_after_s);
+    return http_reject(call, reply->http.status, json_field_text_or(error, "code", ""),
                        json_field_text_or(error, "message", ""));
 }
 
@@ -63,13 +59,10 @@ static enum outcome locate(struct call *call, struct move *move)
 
     for (unsigned i = 0; i < PAGES_MAX && page > 0; i++) {
         struct rest_reply reply;
-        char path[64];
-        enum outcome outcome;
-        bool found;
+        const enum outcome outcome =
+            rest_send(call, NULL, &reply, "/floating_ips?per_page=50&page=%" PRId64, page);
+        const bool found = find_in_page(reply.json, move);
 
-        (void)snprintf(path, sizeof(path), "/floating_ips?per_page=50&page=%" PRId64, page);
-        outcome = request(call, path, NULL, &reply);
-        found = find_in_page(reply.json, move);
         page = json_field_number(json_object_get(json_object_get(reply.json, "meta"), "pagination"),
                                  "next_page");
         json_decref(reply.json);
@@ -82,13 +75,12 @@ static enum outcome locate(struct call *call, struct move *move)
 static enum outcome assign(struct call *call, struct move *move)
 {
     struct rest_reply reply;
-    char path[CLOUD_ID_MAX + 64];
     char body[CLOUD_ID_MAX + 16];
 
-    (void)snprintf(path, sizeof(path), "/floating_ips/%s/actions/%s", move->resource,
-                   move->must_unassign ? "unassign" : "assign");
     (void)snprintf(body, sizeof(body), "{\"server\":%s}", move->target);
-    enum outcome outcome = request(call, path, move->must_unassign ? "{}" : body, &reply);
+    enum outcome outcome =
+        rest_send(call, move->must_unassign ? "{}" : body, &reply, "/floating_ips/%s/actions/%s",
+                  move->resource, move->must_unassign ? "unassign" : "assign");
     if (outcome == OUTCOME_DONE) {
         outcome = rest_note_action(call, move, reply.json);
     } else if (json_field_is(json_object_get(reply.json, "error"), "code",
@@ -103,12 +95,10 @@ static enum outcome assign(struct call *call, struct move *move)
 static enum outcome poll_action(struct call *call, struct move *move)
 {
     struct rest_reply reply;
-    char path[64];
-
-    (void)snprintf(path, sizeof(path), "/actions/%" PRId64, move->action);
-    enum outcome outcome = request(call, path, NULL, &reply);
+    enum outcome outcome = rest_send(call, NULL, &reply, "/actions/%" PRId64, move->action);
     const json_t *action = json_object_get(reply.json, "action");
     const json_t *error = json_object_get(action, "error");
+
     if (json_field_is(action, "status", "error"))
         outcome = http_fail(call, OUTCOME_REFUSED, "action %" PRId64 " failed: %s", move->action,
                             json_field_text_or(error, "message", "no reason given"));
@@ -128,4 +118,5 @@ const struct provider hetzner_provider = {
     .locate = locate,
     .assign = assign,
     .await = poll_action,
+    .reject = reject,
 };

@@ -3,6 +3,7 @@
 
 #include "common/number.h"
 #include "conf/key.h"
+#include "text/buffer.h"
 #include "text/textfile.h"
 
 #include <errno.h>
@@ -101,10 +102,11 @@ enum outcome rest_prepare(struct call *call, struct move *move)
     return OUTCOME_DONE;
 }
 
-enum outcome rest_send(struct call *call, const char *path, const char *body,
-                       struct rest_reply *ret)
+enum outcome rest_send(struct call *call, const char *body, struct rest_reply *ret,
+                       const char *path, ...)
 {
     char url[CLOUD_URL_MAX];
+    va_list arguments;
     const struct http_request request = {
         .url = url,
         .body = body,
@@ -112,12 +114,17 @@ enum outcome rest_send(struct call *call, const char *path, const char *body,
                     {"Content-Type:", body != NULL ? "application/json" : NULL}},
     };
 
-    (void)snprintf(url, sizeof(url), "%s%s", call->api, path);
+    (void)snprintf(url, sizeof(url), "%s", call->api);
+    va_start(arguments, path);
+    (void)buffer_vappend(url, sizeof(url), path, arguments);
+    va_end(arguments);
     const enum outcome outcome = http_send(call, &request, &ret->http);
     ret->json = outcome == OUTCOME_DONE ? json_loads(ret->http.body, 0, NULL) : NULL;
     free(ret->http.body);
     ret->http.body = NULL;
-    return outcome;
+    if (outcome != OUTCOME_DONE || ret->http.status / 100 == 2)
+        return outcome;
+    return call->provider->reject(call, ret);
 }
 
 void rest_set_place(struct move *move, const json_t *server)

@@ -17,9 +17,9 @@ struct rest_reply {
     json_t *json;           /* NULL unless the body is JSON; the caller releases it */
 };
 
-/* Sends a GET, or a POST if there is a `body`. Returns OUTCOME_DONE for a reply of any status. */
-enum outcome rest_send(struct call *call, const char *path, const char *body,
-                       struct rest_reply *ret);
+/* Sends a GET, or a POST if there is a `body`. Returns OUTCOME_DONE for a status of 2xx. */
+enum outcome rest_send(struct call *call, const char *body, struct rest_reply *ret,
+                       const char *path, ...) __attribute__((format(printf, 4, 5)));
 
 /* Sets move->place and move->owner from the id of the server that has the address, which may be
  * null. */

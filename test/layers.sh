@@ -10,14 +10,15 @@
 # The map must list each module once, under its folder; "./" is the folder of that source, and needs
 # no heading. A module may call only those below it. A line "ONE/ and OTHER/ never call each
 # other." forbids the calls between two folders. With --own-headers, each function must also be
-# declared in the header that has the name of its module.
+# declared in the header that has the name of its module, or else in SHARED.h.
 #
-# Usage: layers.sh libvg_core.a src/core/core.c [--own-headers]
+# Usage: layers.sh libvg_core.a src/core/core.c [--own-headers [SHARED]]
 set -eu
 
 archive=$1
 map=$2
 option=${3:-}
+shared=${4:-}
 top=$(dirname "$map")
 
 # Each of these prints one fact per line, for the program at the end.
@@ -43,7 +44,8 @@ sources() {
     (cd "$top" && find . -name '*.c') | sed 's|\(.*/\)\(.*\)\.c|source \2 \1|; s| \./\(.\)| \1|'
 }
 
-{ listed; symbols; declared; sources; } | awk -v map="${map##*/}" -v option="$option" '
+{ listed; symbols; declared; sources; } | awk -v map="${map##*/}" -v option="$option" \
+    -v shared="$shared" '
     function fail(text) { print text; failed = 1 }
 
     $1 == "listed" && ($2 in layer) { fail(map " lists two modules named " $2) }
@@ -75,7 +77,8 @@ sources() {
                 fail(caller ".c calls " name "() in " folder[home[name]] ", which it must not")
         }
         for (name in home)
-            if (option == "--own-headers" && !((home[name], name) in declares))
+            if (option == "--own-headers" && !((home[name], name) in declares) &&
+                !((shared, name) in declares))
                 fail(name "() is not declared in " home[name] ".h")
         exit failed
     }'

@@ -34,8 +34,8 @@ function(vg_units)
   endforeach()
 endfunction()
 
-# vg_layers(FILE [--own-headers]): checks the folders and calls inside LIBRARY against the map at
-# the top of that source. See test/layers.sh.
+# vg_layers(FILE [--own-headers [SHARED]]): checks the folders and calls inside LIBRARY against the
+# map at the top of that source. See test/layers.sh.
 function(vg_layers FILE)
   if(NOT VG_ASAN AND NOT VG_COVERAGE)
     add_test(NAME ${LIBRARY}_layers COMMAND ${CMAKE_SOURCE_DIR}/test/layers.sh

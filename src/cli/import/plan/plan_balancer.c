@@ -3,7 +3,7 @@
  * Many database pairs have a virtual_server only for its health check: its one real_server is the
  * host itself, and notify_down stops keepalived. Those need a check instead of a load balancer.
  */
-#include "plan/plan_balancer.h"
+#include "plan/steps.h"
 
 #include "import/balancing.h"
 #include "plan/advice.h"

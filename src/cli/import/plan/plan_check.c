@@ -7,7 +7,7 @@
  * Every node runs every check. A check that only some files have is wrapped in a fixed shell line
  * that receives the command as arguments, so no shell ever parses text from the input.
  */
-#include "plan/plan_check.h"
+#include "plan/steps.h"
 
 #include "keepalived/keyword.h"
 #include "plan/advice.h"

@@ -3,7 +3,7 @@
  * The settings that decide an election: which VIPs move together, which node is preferred, and
  * whether it takes a VIP from a live holder.
  */
-#include "plan/plan_election.h"
+#include "plan/steps.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
  * The settings that depend on the hosts' networks: heartbeat interfaces, and whether a VIP is
  * routed. The files say little about networks, so import also inspects the host that it runs on.
  */
-#include "plan/plan_network.h"
+#include "plan/steps.h"
 
 #include "conf/routed.h"
 

@@ -3,7 +3,7 @@
  * Assigns the files to nodes. The result is a closed cluster if the files describe one fully:
  * unicast, with a file for every peer. Otherwise it is open, and `join` lists the known addresses.
  */
-#include "plan/plan_node.h"
+#include "plan/steps.h"
 
 #include "common/array.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Converts notify scripts. Each is attached to the first VIP of its instance or sync group. */
-#include "plan/plan_notify.h"
+#include "plan/steps.h"
 
 #include "plan/advice.h"
 #include "plan/program.h"

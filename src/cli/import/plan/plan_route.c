@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Converts virtual_routes. Both keepalived and vipgossip.conf use the syntax of `ip route`. */
-#include "plan/plan_route.h"
+#include "plan/steps.h"
 
 #include "common/array.h"
 #include "conf/routed.h"

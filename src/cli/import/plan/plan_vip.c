@@ -3,7 +3,7 @@
  * Converts instances into VIPs: one VIP for each interface and MAC address that an instance uses.
  * Instances on two hosts that share an address are the same VIP, whatever their names.
  */
-#include "plan/plan_vip.h"
+#include "plan/steps.h"
 
 #include "keepalived/keyword.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "plan/plan_write.h"
+#include "plan/steps.h"
 
 #include "common/span.h"
 #include "conf/keywords.h"

@@ -5,4 +5,4 @@ vg_units(survey.c LINK doctor_support INCLUDE cli/doctor)
 vg_units(container/document_absent.c)
 target_sources(test_import_document_absent
   PRIVATE ${PROJECT_SOURCE_DIR}/src/cli/import/container/document.c)
-vg_layers(command.c --own-headers)
+vg_layers(command.c --own-headers steps)

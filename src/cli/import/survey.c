@@ -43,8 +43,7 @@ static void add_host(struct survey *survey, const struct host *host, const struc
 {
     for (const struct instance *one = host->instances; one != NULL; one = one->next)
         add_instance(survey, host, one, conf);
-    for (const struct statement *one = host->root->child; one != NULL; one = one->next)
-        survey->balances |= strcmp(one->words[0], "virtual_server") == 0;
+    survey->balances = tree_find(host->root->child, "virtual_server") != NULL;
     survey->startup_delay_ms = host->globals.startup_delay_ms;
     survey->delay_after_boot_ms = host->globals.delay_after_boot_ms;
 }

@@ -44,9 +44,8 @@ static const struct statement *find_last(const struct statement *section, const 
 {
     const struct statement *ret = NULL;
 
-    for (const struct statement *one = section->child; one != NULL; one = one->next)
-        if (strcmp(one->words[0], keyword) == 0)
-            ret = one;
+    EACH_STATEMENT (one, section, keyword)
+        ret = one;
     return ret;
 }
 
@@ -96,9 +95,7 @@ static const struct member *read_members(struct arena *arena, const struct state
     const struct member *ret = NULL, **end = &ret;
     struct member *member;
 
-    for (const struct statement *block = section->child; block != NULL; block = block->next) {
-        if (strcmp(block->words[0], keyword) != 0)
-            continue;
+    EACH_STATEMENT (block, section, keyword) {
         for (const struct statement *line = block->child; line != NULL; line = line->next) {
             for (unsigned i = 0;
                  i < line->word_count && (member = arena_alloc(arena, sizeof(*member))) != NULL;) {
@@ -122,11 +119,8 @@ static struct unit read_unit(struct arena *arena, const struct statement *sectio
     for (size_t i = 0; i < TRACK_KINDS; i++)
         ret.tracks[i] = read_members(arena, section, model_track_keywords[i]);
     /* keepalived uses the first of several identical notify keywords. */
-    for (const struct statement *one = section->child; one != NULL; one = one->next) {
-        for (size_t i = 0; i < NOTIFY_KINDS; i++)
-            if (ret.notifies[i] == NULL && strcmp(one->words[0], model_notify_keywords[i]) == 0)
-                ret.notifies[i] = one;
-    }
+    for (size_t i = 0; i < NOTIFY_KINDS; i++)
+        ret.notifies[i] = tree_find(section->child, model_notify_keywords[i]);
     return ret;
 }
 
@@ -213,9 +207,8 @@ static struct tracked read_tracked(struct arena *arena, const struct statement *
 static void read_longest(struct arena *arena, const struct statement *section, const char *keyword,
                          int64_t *longest_ms)
 {
-    for (const struct statement *one = section->child; one != NULL; one = one->next)
-        if (strcmp(one->words[0], keyword) == 0)
-            *longest_ms = span_max_ms(*longest_ms, value_ms(arena, tree_word(one, 1), 0));
+    EACH_STATEMENT (one, section, keyword)
+        *longest_ms = span_max_ms(*longest_ms, value_ms(arena, tree_word(one, 1), 0));
 }
 
 static void read_globals(struct arena *arena, const struct statement *section, struct globals *ret)

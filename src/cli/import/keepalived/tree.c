@@ -35,6 +35,13 @@ const char *tree_quote(struct arena *arena, const char *text)
     return arena_text(arena, text, strcspn(text, " ="));
 }
 
+const struct statement *tree_find(const struct statement *first, const char *keyword)
+{
+    while (first != NULL && strcmp(first->words[0], keyword) != 0)
+        first = first->next;
+    return first;
+}
+
 static const struct statement *section_of(const struct statement *statement)
 {
     while (statement->parent->parent != NULL)

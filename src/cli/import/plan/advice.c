@@ -261,14 +261,10 @@ static void note_startup_delay(struct plan *plan, const struct statement *settin
 
 static void note_startup_delays(struct plan *plan, const struct host *host)
 {
-    for (const struct statement *section = host->root->child; section != NULL;
-         section = section->next) {
-        if (strcmp(section->words[0], "global_defs") != 0)
-            continue;
+    EACH_STATEMENT (section, host->root, "global_defs")
         for (const struct statement *one = section->child; one != NULL; one = one->next)
             if (value_is_in("vrrp_startup_delay vrrp_delay_after_boot ", one->words[0]))
                 note_startup_delay(plan, one);
-    }
 }
 
 /* A delay on only some hosts decides which host gets the VIP after a power cut. */

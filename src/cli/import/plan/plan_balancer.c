@@ -18,11 +18,6 @@ struct noted_ports {
     unsigned count;
 };
 
-static bool is_keyword(const struct statement *statement, const char *keyword)
-{
-    return strcmp(statement->words[0], keyword) == 0;
-}
-
 /* Returns the first statement of the block whose keyword is in `keywords`, or NULL. */
 static const struct statement *find_child(const struct statement *block, const char *keywords)
 {
@@ -115,9 +110,7 @@ static void note_script(struct plan *plan, const struct statement *server,
 static void note_servers(struct plan *plan, const struct statement *section,
                          struct noted_ports *ports)
 {
-    for (const struct statement *server = section->child; server != NULL; server = server->next) {
-        if (!is_keyword(server, "real_server"))
-            continue;
+    EACH_STATEMENT (server, section, "real_server") {
         note_script(plan, server, find_child(server, "notify_down "), ports);
         note_script(plan, server, find_child(section, "quorum_down "), ports);
     }
@@ -153,9 +146,8 @@ void plan_balancer(struct plan *plan)
 
         if (first == NULL)
             first = find_child(root, "virtual_server virtual_server_group local_address_group ");
-        for (const struct statement *one = root->child; one != NULL; one = one->next)
-            if (is_keyword(one, "virtual_server"))
-                note_servers(plan, one, &ports);
+        EACH_STATEMENT (one, root, "virtual_server")
+            note_servers(plan, one, &ports);
     }
     if (first != NULL)
         note_balancing(plan, first);

@@ -11,8 +11,12 @@ bool doctor_keepalived_only_balances(const struct doctor *doctor)
 {
     struct daemon_options options;
 
+    if (!doctor->has_conf)
+        return false;
     daemons_read_options(doctor->root, doctor_find_process(doctor, "keepalived"), &options);
-    return doctor->has_conf && survey_only_balances(survey_keepalived(&options, &doctor->conf));
+    const struct survey survey = survey_keepalived(&options, &doctor->conf);
+
+    return survey.balances && !survey.may_hold_vip;
 }
 
 const struct conf_address *doctor_find_keepalived_file(const struct doctor *doctor,

@@ -67,8 +67,3 @@ struct survey survey_keepalived(const struct daemon_options *options, const stru
     arena_clear(&arena);
     return ret;
 }
-
-bool survey_only_balances(struct survey survey)
-{
-    return survey.balances && !survey.may_hold_vip;
-}

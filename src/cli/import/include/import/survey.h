@@ -30,6 +30,3 @@ struct survey {
 
 /* Reads the configuration of a keepalived with these options. */
 struct survey survey_keepalived(const struct daemon_options *options, const struct conf *conf);
-
-/* Returns true if keepalived balances load, and certainly manages no VIP of ours. */
-bool survey_only_balances(struct survey survey);

@@ -43,9 +43,9 @@ enum listener {
 #define PROBES_MAX ((NODES_MAX - 1) * CONF_PATHS_MAX)
 
 struct probe {
-    uint8_t node;
-    uint8_t path;
-    bool awaits_arp; /* an ARP request to the peer is unanswered */
+    const struct conf_address *address;
+    enum doctor_reach *reach; /* receives the result */
+    bool awaits_arp;          /* an ARP request to the peer is unanswered */
 };
 
 struct session {
@@ -58,18 +58,18 @@ struct session {
 /* --- probes of the peers' port --- */
 
 /* Binds to the daemon's source address, if this host has it. */
-static void bind_own(const struct doctor *doctor, int fd, const struct probe *probe)
+static void bind_own(const struct doctor *doctor, int fd, const struct conf_node *peer,
+                     unsigned path)
 {
     const struct conf *conf = &doctor->conf;
-    const struct conf_node *peer = &conf->nodes[probe->node];
     union endpoint address;
 
     if (doctor->self < 0)
         return;
     for (unsigned i = 0; i < conf->nodes[doctor->self].address_count; i++) {
         const struct conf_node *own = &conf->nodes[doctor->self];
-        const bool fits = own->addresses[i].family == peer->addresses[probe->path].family &&
-                          conf_is_path(own, i, peer, probe->path);
+        const bool fits = own->addresses[i].family == peer->addresses[path].family &&
+                          conf_is_path(own, i, peer, path);
         const socklen_t length = endpoint_fill(&own->addresses[i], 0, &address);
 
         if (fits && bind(fd, &address.any, length) == 0)
@@ -98,50 +98,36 @@ static enum doctor_reach reach_of_errno(int error)
     }
 }
 
-static const struct conf_address *address_of(const struct session *session, unsigned index)
-{
-    const struct probe *probe = &session->probes[index];
-
-    return &session->doctor->conf.nodes[probe->node].addresses[probe->path];
-}
-
-static enum doctor_reach *reach_of(struct session *session, unsigned index)
-{
-    const struct probe *probe = &session->probes[index];
-
-    return &session->doctor->scan.reach[probe->node][probe->path];
-}
-
 static void send_probe(struct session *session, unsigned index)
 {
-    enum doctor_reach *reach = reach_of(session, index);
+    enum doctor_reach *reach = session->probes[index].reach;
     const int fd = session->fds[LISTENER_COUNT + index].fd;
 
     if (*reach <= REACH_SILENT && fd >= 0)
         *reach = reach_of_errno(send(fd, "", 0, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 ? errno : 0);
 }
 
-static void open_probe(struct session *session, const struct probe *probe)
+static void open_probe(struct session *session, unsigned node, unsigned path)
 {
-    const struct doctor *doctor = session->doctor;
-    const struct conf_address *peer = &doctor->conf.nodes[probe->node].addresses[probe->path];
+    struct doctor *doctor = session->doctor;
+    const struct conf_address *peer = &doctor->conf.nodes[node].addresses[path];
     const unsigned index = session->probe_count++;
     union endpoint address;
     const socklen_t length = endpoint_fill(peer, doctor->conf.port, &address);
     const int on = 1;
     const int fd = socket(peer->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
-    session->probes[index] = *probe;
+    session->probes[index] = (struct probe){peer, &doctor->scan.reach[node][path], false};
     session->fds[LISTENER_COUNT + index] = (struct pollfd){.fd = fd, .events = POLLERR};
     if (fd < 0)
         return;
-    bind_own(doctor, fd, probe);
+    bind_own(doctor, fd, &doctor->conf.nodes[node], path);
     if (peer->family == AF_INET)
         (void)setsockopt(fd, IPPROTO_IP, IP_RECVERR, &on, sizeof(on));
     else
         (void)setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &on, sizeof(on));
     if (connect(fd, &address.any, length) < 0)
-        *reach_of(session, index) = reach_of_errno(errno);
+        *session->probes[index].reach = reach_of_errno(errno);
     else
         send_probe(session, index);
 }
@@ -174,7 +160,7 @@ static void read_icmp_error(struct session *session, unsigned index)
         if (part->cmsg_len < CMSG_LEN(sizeof(error)))
             continue;
         memcpy(&error, CMSG_DATA(part), sizeof(error));
-        *reach_of(session, index) = reach_of_icmp(&error);
+        *session->probes[index].reach = reach_of_icmp(&error);
     }
 }
 
@@ -187,12 +173,10 @@ static void mark_absent_peers(struct session *session)
 
     for (unsigned i = 0; i < session->probe_count; i++) {
         const struct probe *probe = &session->probes[i];
-        enum doctor_reach *reach = reach_of(session, i);
-        const struct conf_address *peer = address_of(session, i);
 
-        if (*reach == REACH_SILENT &&
-            (probe->awaits_arp || (!host_find_neighbour(peer, mac, &failed) && failed)))
-            *reach = REACH_NO_HOST;
+        if (*probe->reach == REACH_SILENT &&
+            (probe->awaits_arp || (!host_find_neighbour(probe->address, mac, &failed) && failed)))
+            *probe->reach = REACH_NO_HOST;
     }
 }
 
@@ -282,7 +266,7 @@ static void resolve_peers(struct session *session, bool is_first)
     const struct host *host = &session->doctor->host;
 
     for (unsigned i = 0; i < session->probe_count && session->doctor->scan.listened; i++) {
-        const struct conf_address *peer = address_of(session, i);
+        const struct conf_address *peer = session->probes[i].address;
         const struct local_route *route = local_find_route(peer, host->routes, host->route_count);
         const struct kernel_link *link =
             route != NULL ? host_find_link(host, route->ifindex) : NULL;
@@ -389,7 +373,7 @@ static void receive(struct session *session, enum listener listener)
             return;
         note_arp(session->doctor, &binding.address, binding.mac);
         for (unsigned i = 0; i < session->probe_count; i++)
-            if (conf_address_equal(address_of(session, i), &binding.address))
+            if (conf_address_equal(session->probes[i].address, &binding.address))
                 session->probes[i].awaits_arp = false;
     } else if (listener == LISTENER_WRONG_PORT) {
         note_wrong_port(session->doctor, packet, (size_t)length);
@@ -404,15 +388,11 @@ static void open_probes(struct session *session)
 {
     const struct doctor *doctor = session->doctor;
 
-    for (unsigned node = 0; node < doctor->conf.node_count; node++) {
-        for (unsigned path = 0; path < doctor->conf.nodes[node].address_count; path++) {
-            const struct probe probe = {.node = (uint8_t)node, .path = (uint8_t)path};
-
+    for (unsigned node = 0; node < doctor->conf.node_count; node++)
+        for (unsigned path = 0; path < doctor->conf.nodes[node].address_count; path++)
             if ((int)node != doctor->self && session->probe_count < PROBES_MAX &&
                 !doctor_is_heard(doctor, doctor->conf.nodes[node].name))
-                open_probe(session, &probe);
-        }
-    }
+                open_probe(session, node, path);
 }
 
 static void wait_until(struct session *session, int64_t end_ms)

@@ -125,10 +125,8 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
 }
 
 static void say_own(const struct doctor *doctor, const struct kernel_address *address,
-                    struct doctor_line *line)
+                    const char *interface, struct doctor_line *line)
 {
-    const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
-    const char *interface = link != NULL ? link->name : "?";
     const char *text = CONF_NETWORK_STRING(&address->address);
 
     if (doctor->status->is_known || doctor_is_locked_out(doctor)) {
@@ -144,15 +142,6 @@ static void say_own(const struct doctor *doctor, const struct kernel_address *ad
     }
 }
 
-static void say_silent(const struct doctor *doctor, const struct kernel_address *address,
-                       struct doctor_line *line)
-{
-    doctor_say(line, DOCTOR_OK,
-               "%s is on %s, but this host does not answer for it, so there is no conflict",
-               CONF_ADDRESS_STRING(&address->address),
-               host_find_link(&doctor->host, address->ifindex)->name);
-}
-
 void doctor_address(const struct doctor *doctor, struct doctor_line *line)
 {
     char release[128];
@@ -160,12 +149,17 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
     (void)doctor_read(doctor, release, sizeof(release), "/proc/sys/kernel/osrelease");
     const bool has_mark = kernel_release_has_mark(release);
     EACH_HOST_ADDRESS (address, doctor) {
+        const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
+        const char *interface = link != NULL ? link->name : "?";
+
         if (doctor_find_vip(doctor, &address->address) == NULL)
             continue;
         if (doctor_is_silent_copy(doctor, address))
-            say_silent(doctor, address, line);
+            doctor_say(line, DOCTOR_OK,
+                       "%s is on %s, but this host does not answer for it, so there is no conflict",
+                       CONF_ADDRESS_STRING(&address->address), interface);
         else if (kernel_address_is_ours(address, has_mark))
-            say_own(doctor, address, line);
+            say_own(doctor, address, interface, line);
         else
             say_foreign(doctor, address, line);
     }
@@ -216,10 +210,6 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no keepalived, ucarp or similar daemon is running");
     }
 }
-
-/* A host does proxy ARP if it replies for this many unused addresses. One reply is not enough, as
- * that address may be the host's own. */
-#define ANSWERED_MIN 2
 
 static bool is_configured(const void *arg, const struct conf_address *address)
 {
@@ -279,7 +269,7 @@ static bool is_proxy(const struct doctor_scan *scan, const char *mac)
 
     for (unsigned i = 0; i < scan->unused.count; i++)
         count += strcmp(scan->unused_macs[i], mac) == 0;
-    return count >= ANSWERED_MIN;
+    return count >= PROXY_SUSPECT_SAMPLES;
 }
 
 /* Returns true, after reporting proxy ARP, if the foreign host replied for several unused

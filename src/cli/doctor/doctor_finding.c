@@ -152,12 +152,8 @@ struct advice_text doctor_advise_disable(const struct doctor *doctor, const char
 struct advice_text doctor_advise_setting(const struct doctor *doctor, const char *key,
                                          const char *variable, const char *value)
 {
-    struct advice_text ret;
-
     if (doctor->status->environment)
-        (void)snprintf(ret.text, sizeof(ret.text), "%s=%s", variable, value);
-    else
-        (void)snprintf(ret.text, sizeof(ret.text), "%s = \"%s\" in the %s section", key, value,
-                       doctor->conf.pool_count > 0 ? "vip or pool" : "vip");
-    return ret;
+        return advice_format("%s=%s", variable, value);
+    return advice_format("%s = \"%s\" in the %s section", key, value,
+                         doctor->conf.pool_count > 0 ? "vip or pool" : "vip");
 }

@@ -18,17 +18,6 @@
 
 #define LINK_BYTES 64
 
-static bool read_link(const struct doctor *doctor, const char *path, char text[static LINK_BYTES])
-{
-    char whole[DOCTOR_PATH_MAX];
-    ssize_t length = -1;
-
-    if (snprintf(whole, sizeof(whole), "%s%s", doctor->root, path) < (int)sizeof(whole))
-        length = readlink(whole, text, LINK_BYTES - 1);
-    text[length > 0 ? length : 0] = '\0';
-    return length > 0;
-}
-
 /* Lists the options of vipgossipd that take a value. */
 static bool find_argument(const struct doctor *doctor, long pid, char *path, size_t size)
 {
@@ -105,20 +94,19 @@ const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
 
 int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long inode)
 {
-    char path[DOCTOR_PATH_MAX];
+    DIR *listing = opendir(running_path(doctor->root, pid, "fd").text);
     char wanted[LINK_BYTES];
-    char text[LINK_BYTES];
     const struct dirent *entry;
     int found = -1;
 
-    (void)snprintf(wanted, sizeof(wanted), "socket:[%lu]", inode);
-    (void)snprintf(path, sizeof(path), "%s/proc/%ld/fd", doctor->root, pid);
-    DIR *listing = opendir(path);
     if (listing == NULL)
         return -1;
+    (void)snprintf(wanted, sizeof(wanted), "socket:[%lu]", inode);
     while (found < 0 && (entry = readdir(listing)) != NULL) {
-        (void)snprintf(path, sizeof(path), "/proc/%ld/fd/%.20s", pid, entry->d_name);
-        if (read_link(doctor, path, text) && strcmp(text, wanted) == 0)
+        char text[LINK_BYTES] = "";
+
+        if (readlinkat(dirfd(listing), entry->d_name, text, sizeof(text) - 1) > 0 &&
+            strcmp(text, wanted) == 0)
             found = (int)number_leading(entry->d_name, 10);
     }
     (void)closedir(listing);
@@ -138,10 +126,8 @@ static bool note_owner(void *arg, const char *number)
 long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char name[static 16])
 {
     struct search search = {.doctor = doctor, .inode = inode};
-    char path[DOCTOR_PATH_MAX];
 
-    (void)snprintf(path, sizeof(path), "%s/proc", doctor->root);
-    (void)proc_walk(path, note_owner, &search);
+    (void)proc_walk(doctor_locate(doctor, "/proc").text, note_owner, &search);
     name[0] = '\0';
     if (search.pid != 0)
         (void)doctor_read(doctor, name, 16, "/proc/%ld/comm", search.pid);

@@ -64,34 +64,29 @@ bool doctor_is_silent_copy(const struct doctor *doctor, const struct kernel_addr
                .arp_ignore = read_sysctl(doctor, here != NULL ? here->name : "all", "arp_ignore")});
 }
 
-/* Adds a finding if there was no IPv4 VIP with a known interface to check. */
-static void say_if_unchecked(const struct doctor *doctor, struct doctor_line *line)
+/* Adds a finding if there was no VIP of that family with a known interface to check. */
+static void say_if_unchecked(const struct doctor *doctor, uint8_t family, struct doctor_line *line)
 {
-    if (line->result != DOCTOR_SKIP || line->detail[0] != '\0')
+    if (line->detail[0] != '\0')
         return;
-    if (!doctor_has_family(doctor, AF_INET))
-        doctor_say(line, DOCTOR_OK, "no VIP is an IPv4 address");
+    if (!doctor_has_family(doctor, family))
+        doctor_say(line, DOCTOR_OK, "no VIP is an %s address", family == AF_INET ? "IPv4" : "IPv6");
     else
         doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
 }
 
-/* Returns whether the VIP is in one of the interface's connected networks. */
-static bool is_local_net(const struct doctor *doctor, const struct conf_vip *vip,
-                         const char *interface)
+/* Returns whether each VIP of the interface is in one of that interface's connected networks. */
+static bool all_vips_are_on_link(const struct doctor *doctor, const char *interface)
 {
     const struct host *host = &doctor->host;
     const struct kernel_link *link = host_find_link_named(host, interface);
 
-    return link != NULL && local_find_interface(&doctor->conf.addresses[vip->address_first],
-                                                host->routes, host->route_count) == link->ifindex;
-}
-
-static bool all_vips_are_on_link(const struct doctor *doctor, const char *interface)
-{
     EACH_CONF_VIP (vip, doctor) {
-        const char *name = doctor_vip_interface(doctor, vip);
+        const unsigned routed = local_find_interface(&doctor->conf.addresses[vip->address_first],
+                                                     host->routes, host->route_count);
 
-        if (strcmp(name, interface) == 0 && !is_local_net(doctor, vip, name))
+        if (strcmp(doctor_vip_interface(doctor, vip), interface) == 0 &&
+            (link == NULL || routed != link->ifindex))
             return false;
     }
     return true;
@@ -199,7 +194,7 @@ void doctor_arp_ignore(const struct doctor *doctor, struct doctor_line *line)
 {
     doctor_each_interface(doctor, AF_INET, line, visit_arp_ignore);
     doctor_each_interface(doctor, AF_INET, line, visit_neighbours);
-    say_if_unchecked(doctor, line);
+    say_if_unchecked(doctor, AF_INET, line);
 }
 
 /* Returns whether an IPv4 VIP is permanently configured on an interface where the host does not
@@ -236,7 +231,7 @@ static void visit_arp_announce(const struct doctor *doctor, const char *interfac
 void doctor_arp_announce(const struct doctor *doctor, struct doctor_line *line)
 {
     doctor_each_interface(doctor, AF_INET, line, visit_arp_announce);
-    say_if_unchecked(doctor, line);
+    say_if_unchecked(doctor, AF_INET, line);
 }
 
 /* rp_filter checks the route back to the sender, so it matters only if replies leave by another
@@ -270,7 +265,7 @@ static void visit_rp_filter(const struct doctor *doctor, const char *interface,
 void doctor_rp_filter(const struct doctor *doctor, struct doctor_line *line)
 {
     doctor_each_interface(doctor, AF_INET, line, visit_rp_filter);
-    say_if_unchecked(doctor, line);
+    say_if_unchecked(doctor, AF_INET, line);
 }
 
 void doctor_nonlocal_bind(const struct doctor *doctor, struct doctor_line *line)
@@ -314,10 +309,7 @@ static void visit_ipv6(const struct doctor *doctor, const char *interface, struc
 void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)
 {
     doctor_each_interface(doctor, AF_INET6, line, visit_ipv6);
-    if (!doctor_has_family(doctor, AF_INET6))
-        doctor_say(line, DOCTOR_OK, "no VIP is an IPv6 address");
-    else if (line->detail[0] == '\0')
-        doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
+    say_if_unchecked(doctor, AF_INET6, line);
 }
 
 /* Parses a line such as "TCP  0A4D0064:0050 rr" or "TCP  [2001:0db8:...:0064]:0050 rr". */

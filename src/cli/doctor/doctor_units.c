@@ -29,15 +29,13 @@ static const char *resolved_name(const struct doctor *doctor, const char *unit,
 {
     for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
         char path[DOCTOR_PATH_MAX];
-        ssize_t length;
 
-        if (snprintf(path, sizeof(path), "%s%s/%s", doctor->root, places[i], unit) >=
-            (int)sizeof(path))
-            continue;
-        length = readlink(path, target, DOCTOR_PATH_MAX - 1);
+        (void)snprintf(path, sizeof(path), "%s/%s", places[i], unit);
+        const ssize_t length =
+            readlink(doctor_locate(doctor, path).text, target, DOCTOR_PATH_MAX - 1);
         if (length > 0) {
             target[length] = '\0';
-            return strrchr(target, '/') != NULL ? strrchr(target, '/') + 1 : target;
+            return basename(target);
         }
     }
     return unit;
@@ -94,15 +92,14 @@ static void note_missing_rule(const struct doctor *doctor, const char *unit,
                               char missing[static MISSING_BYTES])
 {
     char found[DOCTOR_PATH_MAX];
-    char quoted[DOCTOR_PATH_MAX + 2];
+    const struct advice_text quoted = advice_format("\"%s\"", unit);
 
-    (void)snprintf(quoted, sizeof(quoted), "\"%s\"", unit);
     if ((!has_polkit_without_rules(doctor) &&
          doctor_mentions(doctor, POLKIT_RULES_DIR, unit, found)) ||
-        strstr(missing, quoted) != NULL)
+        strstr(missing, quoted.text) != NULL)
         return;
     (void)buffer_append_whole(missing, MISSING_BYTES, "%s%s", buffer_separator(missing, ", "),
-                              quoted);
+                              quoted.text);
 }
 
 static void say_missing_rules(const struct doctor *doctor, const char *missing,

@@ -157,23 +157,18 @@ void doctor_programs(const struct doctor *doctor, struct doctor_line *line)
     doctor_say(line, DOCTOR_OK, "%u check%s%s", (unsigned)conf->check_count,
                doctor_plural(conf->check_count),
                conf->hook.count > 0 ? " and a hook" : ", no hook");
-    for (unsigned i = 0; i < conf->check_count; i++) {
-        const struct conf_check *check = &conf->checks[i];
-        char subject[CONF_NAME_MAX + 8];
+    for (unsigned i = 0; i < conf_client_count(conf); i++) {
+        char text[CONF_CLIENT_TEXT];
+        const char *subject = conf_client_text(conf, i, text);
 
-        (void)snprintf(subject, sizeof(subject), "check %s", check->name);
         if (conf_client_socket(conf, i)[0] != '\0')
             check_socket(doctor, subject, conf_client_socket(conf, i), line);
-        check_certificate(doctor, subject, conf_word(conf, &check->ca_file, 0), line);
-        check_certificate(doctor, subject, conf_word(conf, &check->cert_file, 0), line);
-        check_certificate(doctor, subject, conf_word(conf, &check->cert_key_file, 0), line);
-    }
-    for (unsigned i = conf->check_count; i < conf_client_count(conf); i++) {
-        char subject[CONF_CLIENT_TEXT];
-
-        if (conf_client_socket(conf, i)[0] != '\0')
-            check_socket(doctor, conf_client_text(conf, i, subject), conf_client_socket(conf, i),
-                         line);
+        if (i >= conf->check_count)
+            continue;
+        check_certificate(doctor, subject, conf_word(conf, &conf->checks[i].ca_file, 0), line);
+        check_certificate(doctor, subject, conf_word(conf, &conf->checks[i].cert_file, 0), line);
+        check_certificate(doctor, subject, conf_word(conf, &conf->checks[i].cert_key_file, 0),
+                          line);
     }
     check_token_file(conf, line);
     (void)doctor_say_commands(doctor, line);

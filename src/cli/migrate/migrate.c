@@ -44,6 +44,7 @@
 #include "host/host.h"
 #include "import/stopper.h"
 #include "ipc/control.h"
+#include "shared/file_mode.h"
 #include "shared/unit.h"
 
 #include <errno.h>
@@ -89,13 +90,10 @@ static bool install_key(const struct migration *self)
         return true;
     if (isatty(fileno(self->in)) == 0 && fgets(line, sizeof(line), self->in) != NULL &&
         conf_key_parse(line, strcspn(line, "\n"), key) == 0) {
-        const int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        const int error = file_mode_write_private(path, line);
 
-        ret = fd >= 0 && write(fd, line, strlen(line)) == (ssize_t)strlen(line) && fsync(fd) == 0;
-        if (!ret)
-            cli_error(self->err, "cannot write %s: %s", path, strerror(errno));
-        if (fd >= 0)
-            (void)close(fd);
+        ret =
+            error == 0 || CLI_FAIL(false, self->err, "cannot write %s: %s", path, strerror(-error));
     } else {
         cli_error(self->err,
                   "%s does not exist.\nCreate one key for all hosts with 'vipgossip keygen "
@@ -150,12 +148,16 @@ static bool is_complete(const struct snapshot *facts)
     return !progress_keepalived_holds(facts) && progress_has_holders(facts);
 }
 
-/* Returns true if the migration is complete, and keepalived was started again as a load balancer. A
- * repeated command leaves that keepalived alone. */
+/* Returns true, after saying so, if the migration is complete, and keepalived was started again as
+ * a load balancer. A repeated command leaves that keepalived alone. */
 static bool keeps_balancer(struct migration *self)
 {
-    return migration_refresh_status(self) && is_complete(self->facts) &&
-           keepalived_only_balances(&self->conf);
+    if (!migration_refresh_status(self) || !is_complete(self->facts) ||
+        !keepalived_only_balances(&self->conf))
+        return false;
+    (void)fputs("vipgossip serves every VIP. keepalived only balances load, and keeps running.\n",
+                self->out);
+    return true;
 }
 
 /* Fills in `absent` and `copies` from the addresses of this host. */
@@ -238,13 +240,6 @@ static bool is_served(const struct snapshot *facts)
     return progress_keepalived_holds(facts) || progress_has_holders(facts);
 }
 
-static bool report_balancer(const struct migration *self)
-{
-    (void)fputs("vipgossip serves every VIP. keepalived only balances load, and keeps running.\n",
-                self->out);
-    return true;
-}
-
 static bool stop_keepalived(const struct migration *self)
 {
     return migration_stop_keepalived(self) &&
@@ -282,7 +277,7 @@ static bool start_daemon(const struct migration *self)
 static bool prepare(struct migration *self)
 {
     if (keeps_balancer(self))
-        return report_balancer(self);
+        return true;
     if (!can_prepare(self))
         return false;
     keepalived_warn(self->keepalived, &self->conf, self->err);
@@ -424,7 +419,7 @@ static bool take_over(struct migration *self)
 static bool finish(struct migration *self)
 {
     if (keeps_balancer(self))
-        return report_balancer(self);
+        return true;
     if (!migration_refresh_status(self) || !progress_is_ready(self->facts))
         return CLI_FAIL(false, self->err,
                         "vipgossipd is not ready.\nRun 'vipgossip migrate prepare' first.");

@@ -61,21 +61,6 @@ uint64_t notify_watchdog_ns(void)
     return environment_number("WATCHDOG_USEC") * NS_PER_US / 2;
 }
 
-#define GROUPS_MAX 256
-
-static bool is_member(const struct passwd *user, gid_t group)
-{
-    gid_t groups[GROUPS_MAX];
-    int count = GROUPS_MAX;
-
-    if (getgrouplist(user->pw_name, user->pw_gid, groups, &count) < 0)
-        count = GROUPS_MAX; /* the list was truncated */
-    for (int i = 0; i < count; i++)
-        if (groups[i] == group)
-            return true;
-    return false;
-}
-
 static int join_group(const char *user, const char *group)
 {
     const char *const arguments[] = {"usermod", "-a", "-G", group, user, NULL};
@@ -107,8 +92,9 @@ int groups_join(const struct conf *conf)
     const size_t count = privilege_socket_groups(conf, user->pw_gid, groups);
     for (size_t i = 0; i < count; i++) {
         /* Never add the daemon to root's group. */
-        const struct group *group =
-            groups[i] != 0 && !is_member(user, groups[i]) ? getgrgid(groups[i]) : NULL;
+        const struct group *group = groups[i] != 0 && !privilege_is_member(user, groups[i], false)
+                                        ? getgrgid(groups[i])
+                                        : NULL;
 
         if (group != NULL && join_group(PRIVILEGE_USER, group->gr_name) < 0)
             result = -1;

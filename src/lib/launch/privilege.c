@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 #include "launch/privilege.h"
 
+#include "common/array.h"
+
 #include <cap-ng.h>
 #include <errno.h>
 #include <grp.h>
@@ -93,6 +95,18 @@ static gid_t group_of(const struct conf *conf, unsigned client, gid_t none)
     const struct group *docker =
         privilege_is_for_docker(conf, client) ? getgrnam(PRIVILEGE_DOCKER_GROUP) : NULL;
     return docker != NULL ? docker->gr_gid : none;
+}
+
+bool privilege_is_member(const struct passwd *user, gid_t group, bool if_unknown)
+{
+    gid_t groups[256];
+    int count = ARRAY_SIZE(groups);
+    const bool is_whole = getgrouplist(user->pw_name, user->pw_gid, groups, &count) >= 0;
+
+    for (size_t i = 0; i < (is_whole ? (size_t)count : ARRAY_SIZE(groups)); i++)
+        if (groups[i] == group)
+            return true;
+    return !is_whole && if_unknown;
 }
 
 bool privilege_needs_group(const struct stat *status)

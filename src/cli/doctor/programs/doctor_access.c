@@ -5,10 +5,10 @@
  */
 #include "doctor.h"
 
+#include "launch/privilege.h"
 #include "script/script.h"
 
 #include <glob.h>
-#include <grp.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,8 +19,7 @@
 /* In ascending precedence. LXC, for one, turns the sandbox of all services off with a drop-in. */
 #define DROP_INS \
     "{/lib,/usr/lib,/usr/local/lib,/run,/etc}/systemd/system/{,vipgossipd.}service.d/*.conf"
-#define VALUE_MAX  64
-#define GROUPS_MAX 256
+#define VALUE_MAX 64
 
 /* --- the unit --- */
 
@@ -121,19 +120,6 @@ bool doctor_is_hidden_by_unit(const struct doctor *doctor, const char *path,
 
 /* --- permissions --- */
 
-static bool may_be_member(const struct passwd *user, gid_t group)
-{
-    gid_t groups[GROUPS_MAX];
-    int count = GROUPS_MAX;
-
-    if (getgrouplist(user->pw_name, user->pw_gid, groups, &count) < 0)
-        return true;
-    for (int i = 0; i < count; i++)
-        if (groups[i] == group)
-            return true;
-    return false;
-}
-
 bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit)
 {
     struct stat status;
@@ -143,7 +129,7 @@ bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit)
     /* With an ACL, the group bits are the most that any of its entries grants. */
     return (status.st_mode & (bit << 3)) == 0 ||
            (getxattr(path, "system.posix_acl_access", NULL, 0) < 0 &&
-            !may_be_member(user, status.st_gid));
+            !privilege_is_member(user, status.st_gid, true));
 }
 
 static bool has_closed_parent(const char *path, const struct passwd *user,

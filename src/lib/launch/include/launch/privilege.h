@@ -9,6 +9,7 @@
 
 #include "conf/conf.h"
 
+#include <pwd.h>
 #include <stdbool.h>
 #include <sys/stat.h>
 #include <sys/types.h>
@@ -31,6 +32,9 @@ struct privilege_user privilege_find_user(void);
 
 /* Drops every capability and changes to `user`. */
 int privilege_drop_engine(const struct privilege_user *user);
+
+/* Returns true if the user is in the group, or `if_unknown` if the user has too many to tell. */
+bool privilege_is_member(const struct passwd *user, gid_t group, bool if_unknown);
 
 /* Returns true for a socket that its group may write to, but not every user. */
 bool privilege_needs_group(const struct stat *status);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "keyfile.h"
 
+#include "common/fd.h"
 #include "text/textfile.h"
 #include "text/utf8.h"
 
@@ -131,11 +132,7 @@ int keyfile_open(const char *path, struct keyfile *ret)
                         ? -1
                         : openat(ret->directory, ret->name,
                                  O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
-    if (ret->original >= 0)
-        return 0;
-    const int error = -errno;
-    (void)close(ret->directory);
-    return error;
+    return ret->original >= 0 ? 0 : fd_fail(ret->directory);
 }
 
 void keyfile_close(const struct keyfile *file)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "serve/listen.h"
 
+#include "common/fd.h"
 #include "common/number.h"
 
 #include <arpa/inet.h>
@@ -8,7 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #define BACKLOG 1024
 
@@ -50,20 +50,17 @@ bool listen_parse(const char *text, union endpoint *ret)
 
 int listen_open(const union endpoint *endpoint)
 {
-    const int one = 1;
     const int family = endpoint->any.sa_family;
     const int fd = socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 
     if (fd < 0)
         return -errno;
-    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
+    (void)fd_set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
     if (bind(fd, &endpoint->any, family == AF_INET ? sizeof(endpoint->v4) : sizeof(endpoint->v6)) ==
             0 &&
         listen(fd, BACKLOG) == 0)
         return fd;
-    const int error = -errno;
-    (void)close(fd);
-    return error;
+    return fd_fail(fd);
 }
 
 void listen_describe(int fd, char text[static LISTEN_TEXT_MAX])

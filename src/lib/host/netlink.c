@@ -5,6 +5,8 @@
  */
 #include "host/netlink.h"
 
+#include "common/fd.h"
+
 #include <errno.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <netlink/netlink.h>
@@ -23,19 +25,8 @@
 
 #define DUMP_TRIES 100
 
-void netlink_set_buffer(struct nl_sock *socket, int bytes)
-{
-    const int fd = nl_socket_get_fd(socket);
-
-    if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &bytes, sizeof(bytes)) < 0)
-        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
-}
-
 static int open_socket(int protocol, struct nl_sock **ret)
 {
-    const int on = 1;
-    const int send_bytes = (int)NETLINK_SEND_BYTES;
-
     *ret = nl_socket_alloc();
     if (*ret == NULL)
         return -ENOMEM;
@@ -43,11 +34,11 @@ static int open_socket(int protocol, struct nl_sock **ret)
     if (nl_connect(*ret, protocol) < 0)
         return errno != 0 ? -errno : -EIO;
     const int fd = nl_socket_get_fd(*ret);
-    (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &send_bytes, sizeof(send_bytes));
+    (void)fd_set_option(fd, SOL_SOCKET, SO_SNDBUF, (int)NETLINK_SEND_BYTES);
     /* Best effort: keep the request out of error replies, and let the kernel filter dumps. */
-    (void)setsockopt(fd, SOL_NETLINK, NETLINK_CAP_ACK, &on, sizeof(on));
-    (void)setsockopt(fd, SOL_NETLINK, NETLINK_GET_STRICT_CHK, &on, sizeof(on));
-    netlink_set_buffer(*ret, ERRORS_BYTES);
+    (void)fd_set_option(fd, SOL_NETLINK, NETLINK_CAP_ACK, 1);
+    (void)fd_set_option(fd, SOL_NETLINK, NETLINK_GET_STRICT_CHK, 1);
+    fd_force_buffer(fd, SO_RCVBUF, ERRORS_BYTES);
     return 0;
 }
 

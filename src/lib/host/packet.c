@@ -7,6 +7,7 @@
 
 #include "common/array.h"
 #include "common/bytes.h"
+#include "common/fd.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -16,26 +17,16 @@
 #include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 /* Capture length; more than the parser needs. */
 #define CAPTURE_BYTES 128
 
 int packet_attach_filter(int fd, struct sock_fprog filter)
 {
-    const int lock = 1;
-
     if (setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) < 0 ||
-        setsockopt(fd, SOL_SOCKET, SO_LOCK_FILTER, &lock, sizeof(lock)) < 0)
+        fd_set_option(fd, SOL_SOCKET, SO_LOCK_FILTER, 1) < 0)
         return -errno;
     return 0;
-}
-
-/* Returns `error` after closing the socket. */
-static int close_with_error(int fd, int error)
-{
-    (void)close(fd);
-    return error;
 }
 
 static int open_with_filter(int family, int type, int protocol, struct sock_fprog filter)
@@ -44,9 +35,7 @@ static int open_with_filter(int family, int type, int protocol, struct sock_fpro
 
     if (fd < 0)
         return -errno;
-    const int error = packet_attach_filter(fd, filter);
-
-    return error < 0 ? close_with_error(fd, error) : fd;
+    return packet_attach_filter(fd, filter) < 0 ? fd_fail(fd) : fd;
 }
 
 int packet_open_filtered(int type, uint16_t ethertype, unsigned ifindex, struct sock_fprog filter)
@@ -56,7 +45,7 @@ int packet_open_filtered(int type, uint16_t ethertype, unsigned ifindex, struct 
     const int fd = open_with_filter(AF_PACKET, type, 0, filter);
 
     if (fd >= 0 && bind(fd, (const struct sockaddr *)&on, sizeof(on)) < 0)
-        return close_with_error(fd, -errno);
+        return fd_fail(fd);
     return fd;
 }
 
@@ -248,10 +237,9 @@ int packet_listen_for_beacons(uint8_t family, uint16_t port, uint32_t cluster)
     };
     const int fd = packet_open_filtered(SOCK_DGRAM, family == AF_INET ? ETH_P_IP : ETH_P_IPV6, 0,
                                         PACKET_FILTER(code));
-    const int bytes = BEACON_BUFFER_BYTES;
 
     if (fd >= 0)
-        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &bytes, sizeof(bytes));
+        (void)fd_set_option(fd, SOL_SOCKET, SO_RCVBUF, BEACON_BUFFER_BYTES);
     return fd;
 }
 

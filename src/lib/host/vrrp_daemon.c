@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "host/vrrp_daemon.h"
 
+#include "common/fd.h"
 #include "conf/endpoint.h"
 #include "host/packet.h"
 #include "host/vrrp.h"
@@ -10,7 +11,6 @@
 #include <limits.h>
 #include <netinet/in.h>
 #include <string.h>
-#include <unistd.h>
 
 /* Fits an IPv6 address and a protocol in hexadecimal. */
 #define LOCAL_BYTES 48
@@ -31,11 +31,7 @@ int vrrp_daemon_open_marker(uint8_t family)
     const socklen_t length = endpoint_fill(&address, 0, &local);
     const int fd = packet_open_raw_ip(family, VRRP_PROTOCOL, PACKET_FILTER(drop_all));
 
-    if (fd < 0 || bind(fd, &local.any, length) == 0)
-        return fd;
-    const int error = -errno;
-    (void)close(fd);
-    return error;
+    return fd < 0 || bind(fd, &local.any, length) == 0 ? fd : fd_fail(fd);
 }
 
 /* Formats the marker's address as the kernel's table does: in 32-bit words of the host's order. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "ipc/setup.h"
 
+#include "common/fd.h"
 #include "conf/change.h"
 
 #include <errno.h>
@@ -23,9 +24,7 @@ int ipc_setup_write(const struct ipc_setup *setup)
     if (write(fd, setup, sizeof(*setup)) == (ssize_t)sizeof(*setup) &&
         fcntl(fd, F_ADD_SEALS, SEALS) == 0)
         return fd;
-    const int error = -errno;
-    (void)close(fd);
-    return error;
+    return fd_fail(fd);
 }
 
 uint32_t ipc_build_id(void)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "base/handshake.h"
 
+#include "common/fd.h"
 #include "conf/endpoint.h"
 
 #include <errno.h>
@@ -17,16 +18,14 @@
 
 int handshake_begin(const struct conf_address *address, uint16_t port, bool is_local)
 {
-    const int no_route = is_local;
-    const int off = 0;
     const int fd = socket(address->family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     union endpoint to;
     const socklen_t length = endpoint_fill(address, port, &to);
 
     if (fd < 0)
         return -1;
-    (void)setsockopt(fd, SOL_SOCKET, SO_DONTROUTE, &no_route, sizeof(no_route));
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &off, sizeof(off));
+    (void)fd_set_option(fd, SOL_SOCKET, SO_DONTROUTE, is_local);
+    (void)fd_set_option(fd, IPPROTO_TCP, TCP_QUICKACK, 0);
     if (connect(fd, &to.any, length) == 0 || errno == EINPROGRESS)
         return fd;
     (void)close(fd);

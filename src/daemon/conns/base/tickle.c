@@ -4,6 +4,7 @@
 #include "base/segment.h"
 
 #include "common/array.h"
+#include "common/fd.h"
 #include "common/span.h"
 #include "conf/endpoint.h"
 #include "host/frame.h"
@@ -50,11 +51,10 @@ static void announce(int fd, const struct vip_link *link, struct vip_ref vip)
 
 static int open_raw(uint8_t family)
 {
-    const int bytes = SEND_BUFFER_BYTES;
     const int fd = socket(family, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_RAW);
 
-    if (fd >= 0 && setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes)) < 0)
-        (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof(bytes));
+    if (fd >= 0)
+        fd_force_buffer(fd, SO_SNDBUF, SEND_BUFFER_BYTES);
     return fd;
 }
 
@@ -84,7 +84,7 @@ void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_
 {
     const bool announces = tickle->round == 0 && tickle->next == 0 && link->device.ethernet;
     /* Closing a packet socket takes many milliseconds, so the sockets are closed last. */
-    const int fds[] = {open_raw(AF_INET), open_raw(AF_INET6), announces ? packet_open() : -1};
+    int fds[] = {open_raw(AF_INET), open_raw(AF_INET6), announces ? packet_open() : -1};
 
     if (fds[2] >= 0)
         announce(fds[2], link, vip);
@@ -94,8 +94,7 @@ void tickle_step(struct tickle *tickle, const struct vip_link *link, struct vip_
         send_tickles(fds[flow->family == AF_INET6], flow);
     }
     for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
-        if (fds[i] >= 0)
-            (void)close(fds[i]);
+        fd_close(&fds[i]);
     if (tickle->next < tickle->flows.count)
         return;
     tickle->next = 0;

@@ -3,6 +3,7 @@
 
 #include "pools/statement.h"
 
+#include "common/fd.h"
 #include "common/name.h"
 #include "nftables/transaction.h"
 
@@ -334,8 +335,6 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
 
 void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const char *cluster)
 {
-    const int bytes = TRANSACTION_LARGE_BYTES;
-
     rules->netfilter = netfilter;
     /* `nft -f` fails as a whole if it names a table that a process owns. The trailing space is lost
      * in a saved ruleset, so that it restores another table, which disappears when nft exits. */
@@ -343,8 +342,8 @@ void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const 
     (void)snprintf(rules->guard_name, sizeof(rules->guard_name), GUARD_PREFIX "%08x",
                    name_id(cluster));
     /* If this fails, a very large mapping is refused. */
-    (void)setsockopt(nl_socket_get_fd(netfilter->requests), SOL_SOCKET, SO_SNDBUFFORCE, &bytes,
-                     sizeof(bytes));
+    (void)fd_set_option(nl_socket_get_fd(netfilter->requests), SOL_SOCKET, SO_SNDBUFFORCE,
+                        TRANSACTION_LARGE_BYTES);
 }
 
 /* The rules are replaced and the chains stay, because a packet could slip between two hooks. */

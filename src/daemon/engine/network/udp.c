@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/fd.h"
 #include "log/log.h"
 #include "wire/beacon.h"
 
@@ -199,8 +200,7 @@ static void start_polling(struct udp_socket *self)
     if (self->fd < 0 || self->is_closing)
         return;
     if (uv_poll_init(self->udp->loop, &self->poll, self->fd) != 0) {
-        (void)close(self->fd);
-        self->fd = -1;
+        fd_close(&self->fd);
         return;
     }
     self->poll.data = self;
@@ -222,11 +222,9 @@ static void close_socket(struct udp_socket *self)
         self->is_closing = true;
         uv_close((uv_handle_t *)&self->poll, on_closed);
     }
-    if (self->fd >= 0)
-        (void)close(self->fd);
+    fd_close(&self->fd);
     while (self->sender_count > 0)
         (void)close(self->senders[--self->sender_count]);
-    self->fd = -1;
     self->warned = false;
 }
 
@@ -251,20 +249,13 @@ static bool close_outdated(struct udp *udp, const struct conf_node *own)
     return any;
 }
 
-static int set_option(int fd, int option, int value)
-{
-    return setsockopt(fd, SOL_SOCKET, option, &value, sizeof value);
-}
-
 static int set_family_options(int fd, int family)
 {
-    int one = 1;
-
-    if (family == AF_INET6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &one, sizeof one) != 0)
+    if (family == AF_INET6 && fd_set_option(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1) != 0)
         return -1;
     /* Without RECVERR, a closed port at the peer and a full queue go unreported [ip(7)]. */
-    return family == AF_INET6 ? setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &one, sizeof one)
-                              : setsockopt(fd, IPPROTO_IP, IP_RECVERR, &one, sizeof one);
+    return family == AF_INET6 ? fd_set_option(fd, IPPROTO_IPV6, IPV6_RECVERR, 1)
+                              : fd_set_option(fd, IPPROTO_IP, IP_RECVERR, 1);
 }
 
 typedef int bind_function(int fd, const struct sockaddr *local, socklen_t length);
@@ -275,15 +266,11 @@ static int open_socket(const struct conf_address *address, uint16_t port, bind_f
     union endpoint local;
     socklen_t length = endpoint_fill(address, port, &local);
     int fd = socket(address->family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int error;
 
     if (fd < 0)
         return -errno;
-    if (set_family_options(fd, address->family) != 0 || bind_it(fd, &local.any, length) != 0) {
-        error = -errno;
-        (void)close(fd);
-        return error;
-    }
+    if (set_family_options(fd, address->family) != 0 || bind_it(fd, &local.any, length) != 0)
+        return fd_fail(fd);
     return fd;
 }
 
@@ -296,10 +283,11 @@ static int open_socket(const struct conf_address *address, uint16_t port, bind_f
  */
 static int bind_sender(int fd, const struct sockaddr *local, socklen_t length)
 {
-    if (set_option(fd, SO_REUSEADDR, 1) != 0 || set_option(fd, SO_REUSEPORT, 1) != 0 ||
-        bind(fd, local, length) != 0 || connect(fd, local, length) != 0)
+    if (fd_set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1) != 0 ||
+        fd_set_option(fd, SOL_SOCKET, SO_REUSEPORT, 1) != 0 || bind(fd, local, length) != 0 ||
+        connect(fd, local, length) != 0)
         return -1;
-    return set_option(fd, SO_REUSEPORT, 0);
+    return fd_set_option(fd, SOL_SOCKET, SO_REUSEPORT, 0);
 }
 
 /* Opens the missing send-only sockets for this local address, one per peer address. Where that
@@ -313,13 +301,13 @@ static void open_senders(struct udp *udp, unsigned index)
 
     if (self->fd < 0 || self->sender_count >= wanted)
         return;
-    (void)set_option(self->fd, SO_REUSEPORT, 1);
+    (void)fd_set_option(self->fd, SOL_SOCKET, SO_REUSEPORT, 1);
     while (fd >= 0 && self->sender_count < wanted) {
         fd = open_socket(address, udp->conf->port, bind_sender);
         if (fd >= 0)
             self->senders[self->sender_count++] = fd;
     }
-    (void)set_option(self->fd, SO_REUSEPORT, 0);
+    (void)fd_set_option(self->fd, SOL_SOCKET, SO_REUSEPORT, 0);
     if (fd < 0 && !self->warned_senders) {
         log_warning("cannot open a separate socket for each peer address: %s; unreachable nodes "
                     "may delay heartbeats to the others",
@@ -351,17 +339,17 @@ void udp_reconfigure(struct udp *udp, uint8_t self)
 
 static int bind_reader(int fd, const struct sockaddr *local, socklen_t length)
 {
-    (void)set_option(fd, SO_RCVBUF, RECEIVE_BUFFER_BYTES);
-    (void)set_option(fd, SO_BROADCAST, 1);
+    (void)fd_set_option(fd, SOL_SOCKET, SO_RCVBUF, RECEIVE_BUFFER_BYTES);
+    (void)fd_set_option(fd, SOL_SOCKET, SO_BROADCAST, 1);
     return bind(fd, local, length);
 }
 
 /* Binds a reading socket when the discovery listener is already bound to the wildcard address. */
 static int bind_reader_late(int fd, const struct sockaddr *local, socklen_t length)
 {
-    if (set_option(fd, SO_REUSEADDR, 1) != 0 || bind_reader(fd, local, length) != 0)
+    if (fd_set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1) != 0 || bind_reader(fd, local, length) != 0)
         return -1;
-    return set_option(fd, SO_REUSEADDR, 0);
+    return fd_set_option(fd, SOL_SOCKET, SO_REUSEADDR, 0);
 }
 
 static const char *explain_bind_error(int error)
@@ -402,7 +390,7 @@ static void share_port(const struct udp *udp, int shares)
 {
     for (unsigned i = 0; i < udp->socket_count && udp->is_open; i++)
         if (udp->sockets[i].fd >= 0)
-            (void)set_option(udp->sockets[i].fd, SO_REUSEADDR, shares);
+            (void)fd_set_option(udp->sockets[i].fd, SOL_SOCKET, SO_REUSEADDR, shares);
 }
 
 /* Opens the socket that receives discovery beacons. A cluster with a fixed list of nodes works

@@ -7,10 +7,11 @@
  */
 #include "network/udp.h"
 
+#include "common/fd.h"
+
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 struct udp_socket *udp_listener(struct udp *udp, uint8_t family)
 {
@@ -38,25 +39,19 @@ static socklen_t broadcast_endpoint(const struct conf *conf, uint8_t family, uin
 int udp_open_listener(const struct conf *conf, uint8_t family, uint32_t ifindex)
 {
     const int fd = socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    const int one = 1;
-    const int bytes = SEND_BUFFER_BYTES;
     union endpoint local;
     socklen_t length = endpoint_fill(&(struct conf_address){.family = family}, conf->port, &local);
 
     if (fd < 0)
         return -errno;
-    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof one);
-    (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof bytes);
+    (void)fd_set_option(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+    (void)fd_set_option(fd, SOL_SOCKET, SO_SNDBUF, SEND_BUFFER_BYTES);
     if (family == AF_INET6)
-        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &one, sizeof one);
+        (void)fd_set_option(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1);
     if (conf->is_open && bind(fd, &local.any, length) == 0)
         return fd;
     length = broadcast_endpoint(conf, family, ifindex, &local);
-    if (bind(fd, &local.any, length) == 0)
-        return fd;
-    const int error = -errno;
-    (void)close(fd);
-    return error;
+    return bind(fd, &local.any, length) == 0 ? fd : fd_fail(fd);
 }
 
 static void send_one_hop(int fd, union endpoint *to, socklen_t length, struct iovec *datagram)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "addresses/monitor.h"
 
+#include "common/fd.h"
 #include "host/packet.h"
 
 #include <arpa/inet.h>
@@ -64,7 +65,7 @@ int monitor_open(struct monitor *monitor)
         return -EIO;
     }
     ignore_own_renewals(monitor_fd(monitor));
-    netlink_set_buffer(sock, BUFFER_BYTES);
+    fd_force_buffer(monitor_fd(monitor), SO_RCVBUF, BUFFER_BYTES);
     return 0;
 }
 

@@ -24,15 +24,6 @@
 #define DATAGRAM_COST_BYTES 1024
 #define BUFFER_BYTES        (ROUNDS * NODES_MAX * CONF_PATHS_MAX * DATAGRAM_COST_BYTES)
 
-/* Without CAP_NET_ADMIN, as on a witness, net.core.wmem_max limits the size. */
-static void grow_send_buffer(int fd)
-{
-    const int bytes = BUFFER_BYTES;
-
-    if (setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &bytes, sizeof(bytes)) < 0)
-        (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof(bytes));
-}
-
 int will_open(struct will *will, const struct conf *conf, unsigned self)
 {
     const struct conf_node *own = &conf->nodes[self];
@@ -46,7 +37,7 @@ int will_open(struct will *will, const struct conf *conf, unsigned self)
             socket(own->addresses[i].family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (will->fds[i] < 0 && errno != EAFNOSUPPORT)
             return -errno;
-        grow_send_buffer(will->fds[i]);
+        fd_force_buffer(will->fds[i], SO_SNDBUF, BUFFER_BYTES);
     }
     return 0;
 }

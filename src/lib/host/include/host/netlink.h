@@ -30,9 +30,6 @@ struct netlink {
 int netlink_open(struct netlink *netlink, int protocol);
 void netlink_close(struct netlink *netlink);
 
-/* Sets a socket's receive buffer size, as far as the process's privileges allow. */
-void netlink_set_buffer(struct nl_sock *socket, int bytes);
-
 /*
  * Starts a request. `header` is the protocol's fixed header, such as struct rtmsg. Callers need not
  * check for errors while building: a broken or NULL request fails with -ENOMEM when it is sent.

@@ -148,7 +148,7 @@ void expression_match_tcp_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t s
     expression_compare(rule, NFT_CMP_EQ, &set, sizeof(set));
 }
 
-static void match_address_type(struct nftnl_rule *rule, uint32_t operation, uint32_t flags)
+void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags)
 {
     const uint32_t local = RTN_LOCAL;
     struct nftnl_expr *one = expression_add(rule, "fib");
@@ -157,16 +157,6 @@ static void match_address_type(struct nftnl_rule *rule, uint32_t operation, uint
     nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_RESULT, NFT_FIB_RESULT_ADDRTYPE);
     nftnl_expr_set_u32(one, NFTNL_EXPR_FIB_FLAGS, flags);
     expression_compare(rule, operation, &local, sizeof(local));
-}
-
-void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags)
-{
-    match_address_type(rule, operation, NFTA_FIB_F_DADDR | flags);
-}
-
-void expression_match_local_source(struct nftnl_rule *rule, uint32_t operation)
-{
-    match_address_type(rule, operation, NFTA_FIB_F_SADDR);
 }
 
 struct nftnl_expr *expression_set(struct nftnl_rule *rule, struct field field, const void *value)

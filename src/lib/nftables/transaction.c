@@ -257,6 +257,15 @@ int transaction_commit(struct transaction *work, struct netlink *netfilter)
     return transaction_try(work, netfilter);
 }
 
+int transaction_drop_table(struct netlink *netfilter, char *buffer, uint8_t family,
+                           const char *table)
+{
+    struct transaction work = transaction_begin(buffer, table);
+
+    transaction_delete_table(&work, family);
+    return transaction_commit(&work, netfilter);
+}
+
 struct nl_msg *transaction_query(uint8_t family, int type, int flags)
 {
     const struct nfgenmsg header = {.nfgen_family = family, .version = NFNETLINK_V0};

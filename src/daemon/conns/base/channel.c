@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "base/channel.h"
 
-#include "nftables/transaction.h"
-
 #include <errno.h>
 #include <stdlib.h>
 
@@ -24,12 +22,4 @@ void channels_close(struct channels *channels)
     netlink_close(&channels->route);
     netlink_close(&channels->diag);
     free(channels->batch.bytes);
-}
-
-int channels_remove_table(struct channels *channels, uint8_t family, const char *name)
-{
-    struct transaction work = transaction_begin(channels->batch.bytes, name);
-
-    transaction_delete_table(&work, family);
-    return transaction_commit(&work, &channels->netfilter);
 }

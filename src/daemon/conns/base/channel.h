@@ -14,6 +14,3 @@ struct channels {
 /* Opens the sockets. Returns 0 or -errno; call channels_close() in either case. */
 int channels_open(struct channels *channels);
 void channels_close(struct channels *channels);
-
-/* Deletes an nftables table of the family NFPROTO_*. Returns 0 or -errno. */
-int channels_remove_table(struct channels *channels, uint8_t family, const char *name);

@@ -74,7 +74,7 @@ static void write_nat(struct transaction *work, const struct egress_source *sour
     statement_match_label(rule, LABEL_SENDER);
     if (can_rewrite) {
         statement_overwrite_source(rule, &source->address);
-        expression_match_local_source(rule, NFT_CMP_EQ);
+        expression_match_local(rule, NFT_CMP_EQ, NFTA_FIB_F_SADDR);
         statement_overwrite_source(rule, &sender->address);
     }
     statement_add_label(rule, LABEL_TRANSLATED);
@@ -105,7 +105,7 @@ static void write_drop(struct transaction *work)
 
     statement_match_label(rule, LABEL_TRANSLATED);
     statement_match_direction(rule, IP_CT_DIR_ORIGINAL);
-    expression_match_local_source(rule, NFT_CMP_NEQ);
+    expression_match_local(rule, NFT_CMP_NEQ, NFTA_FIB_F_SADDR);
     expression_verdict(rule, NF_DROP, NULL);
 }
 

@@ -173,7 +173,7 @@ static void write_check(struct transaction *work, const struct mapping *mapping,
                 rule = transaction_add_rule(work, chain);
                 statement_match_port(rule, port->protocol, replica->host_ports[index]);
                 statement_match_original_port(rule, port->port);
-                expression_match_local(rule, NFT_CMP_EQ, 0);
+                expression_match_local(rule, NFT_CMP_EQ, NFTA_FIB_F_DADDR);
                 approve(rule);
             }
         }
@@ -190,13 +190,13 @@ static void write_nat(struct transaction *work, const struct mapping *mapping)
     /* The address's own interface may be a bridge too. */
     statement_match_address(rule, SIDE_DESTINATION, &mapping->address);
     statement_match_interface(rule, NFT_META_IIFKIND, NFT_CMP_EQ, bridge);
-    expression_match_local(rule, NFT_CMP_EQ, 0);
-    expression_match_local(rule, NFT_CMP_NEQ, NFTA_FIB_F_IIF);
+    expression_match_local(rule, NFT_CMP_EQ, NFTA_FIB_F_DADDR);
+    expression_match_local(rule, NFT_CMP_NEQ, NFTA_FIB_F_DADDR | NFTA_FIB_F_IIF);
     expression_verdict(rule, NFT_GOTO, "proxied");
     for (unsigned i = 0; i < 2; i++) {
         rule = transaction_add_rule(work, hooks[i]);
         statement_match_address(rule, SIDE_DESTINATION, &mapping->address);
-        expression_match_local(rule, NFT_CMP_EQ, 0);
+        expression_match_local(rule, NFT_CMP_EQ, NFTA_FIB_F_DADDR);
         expression_verdict(rule, NFT_GOTO, "direct");
     }
     for (unsigned i = 0; i < mapping->port_count; i++) {

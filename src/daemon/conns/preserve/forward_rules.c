@@ -77,7 +77,7 @@ static const struct rules_family rules_families[RULES_FAMILIES] = {
 
 static void match_not_local(struct nftnl_rule *rule)
 {
-    expression_match_local(rule, NFT_CMP_NEQ, 0);
+    expression_match_local(rule, NFT_CMP_NEQ, NFTA_FIB_F_DADDR);
 }
 
 static void match_short(struct nftnl_rule *rule, uint32_t bytes_max)

@@ -482,14 +482,12 @@ static void remove_if_guarded(void *arg, struct nlmsghdr *message)
 /* Removes the addresses before the guard table; otherwise the host would answer ARP for them. */
 static int remove_guard(struct leftovers *found)
 {
-    struct transaction work = transaction_begin(found->buffer, found->guard);
     const int result = rtnetlink_dump_addresses(&found->route, AF_UNSPEC,
                                                 NETLINK_VISITOR(remove_if_guarded, found));
 
     if (result < 0)
         return result;
-    transaction_delete_table(&work, NFPROTO_NETDEV);
-    return transaction_commit(&work, &found->netfilter);
+    return transaction_drop_table(&found->netfilter, found->buffer, NFPROTO_NETDEV, found->guard);
 }
 
 /* Finds an orphaned guard table. Errors are ignored, since the kernel may lack nftables. */

@@ -217,20 +217,13 @@ static void create_tables(struct keeper *keeper, unsigned vip, char *buffer)
         note_fault(keeper, vip, IPC_MAC_FLOODED, result);
 }
 
-static void delete_table(struct keeper *keeper, const char *name, uint8_t family, char *buffer)
-{
-    struct transaction work = transaction_begin(buffer, name);
-
-    transaction_delete_table(&work, family);
-    (void)transaction_commit(&work, &keeper->virtual_macs.netfilter);
-}
-
 /* Checks that the table exists first, because a failing transaction is slow. */
 static void delete_guard(struct keeper *keeper, const struct virtual_mac *state, char *buffer)
 {
-    if (state->guard[0] != '\0' &&
-        transaction_find_table(&keeper->virtual_macs.netfilter, state->guard) == 0)
-        delete_table(keeper, state->guard, NFPROTO_NETDEV, buffer);
+    struct netlink *netfilter = &keeper->virtual_macs.netfilter;
+
+    if (state->guard[0] != '\0' && transaction_find_table(netfilter, state->guard) == 0)
+        (void)transaction_drop_table(netfilter, buffer, NFPROTO_NETDEV, state->guard);
 }
 
 /* --- switching the tables on and off --- */
@@ -300,11 +293,13 @@ static void stop_lingering(const struct keeper *keeper, struct virtual_mac *stat
 
 static void delete_tables(struct keeper *keeper, struct virtual_mac *state, char *buffer)
 {
+    struct netlink *netfilter = &keeper->virtual_macs.netfilter;
+
     set_phase(keeper, state, VIRTUAL_MAC_OFF);
     if (state->has_bridge_table)
-        delete_table(keeper, state->table, NFPROTO_BRIDGE, buffer);
+        (void)transaction_drop_table(netfilter, buffer, NFPROTO_BRIDGE, state->table);
     if (state->table[0] != '\0')
-        delete_table(keeper, state->table, NFPROTO_NETDEV, buffer);
+        (void)transaction_drop_table(netfilter, buffer, NFPROTO_NETDEV, state->table);
     delete_guard(keeper, state, buffer);
     *state = (struct virtual_mac){.guard_is_exposed = state->guard_is_exposed};
 }

@@ -57,9 +57,8 @@ void expression_match_ethertype(struct nftnl_rule *rule, uint16_t ethertype);
 void expression_match_protocol(struct nftnl_rule *rule, uint8_t protocol);
 /* Matches TCP segments with (flags & mask) == set. */
 void expression_match_tcp_flags(struct nftnl_rule *rule, uint8_t mask, uint8_t set);
-/* Tests with NFT_CMP_EQ or NFT_CMP_NEQ whether the destination is an address of this host. With
- * NFTA_FIB_F_IIF in `flags`, only the addresses of the incoming interface count. */
+/* Tests with NFT_CMP_EQ or NFT_CMP_NEQ whether an address is this host's. `flags` selects it, with
+ * NFTA_FIB_F_SADDR or NFTA_FIB_F_DADDR. With NFTA_FIB_F_IIF, only the incoming interface counts. */
 void expression_match_local(struct nftnl_rule *rule, uint32_t operation, uint32_t flags);
-void expression_match_local_source(struct nftnl_rule *rule, uint32_t operation);
 /* Writes a constant into the packet. */
 struct nftnl_expr *expression_set(struct nftnl_rule *rule, struct field field, const void *value);

@@ -91,6 +91,9 @@ int transaction_commit(struct transaction *work, struct netlink *netfilter);
 int transaction_commit_large(struct transaction *work, struct netlink *netfilter);
 /* Lets the kernel check the transaction without applying it. */
 int transaction_try(struct transaction *work, struct netlink *netfilter);
+/* Deletes a table in a transaction of its own. Returns 0 or -errno. */
+int transaction_drop_table(struct netlink *netfilter, char *buffer, uint8_t family,
+                           const char *table);
 
 /* Builds an NFT_MSG_* query for an NFPROTO_* family, to be sent with netlink_query(). */
 struct nl_msg *transaction_query(uint8_t family, int type, int flags);

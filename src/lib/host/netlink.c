@@ -213,6 +213,31 @@ int netlink_command(struct netlink *netlink, struct nl_msg *request)
     return netlink_query(netlink, request, (struct netlink_visitor){0});
 }
 
+int netlink_read_notifications(int fd, struct netlink_visitor visitor, int reads_max)
+{
+    _Alignas(struct nlmsghdr) char buffer[REPLY_BYTES];
+    bool lost = false;
+
+    for (int reads = 0; reads < reads_max; reads++) {
+        struct sockaddr_nl sender = {0};
+        socklen_t sender_length = sizeof(sender);
+        const ssize_t received = recvfrom(fd, buffer, sizeof(buffer), MSG_DONTWAIT,
+                                          (struct sockaddr *)&sender, &sender_length);
+        struct nlmsghdr *message = (struct nlmsghdr *)(void *)buffer;
+        int left = (int)received;
+
+        if (received < 0 && errno == ENOBUFS)
+            lost = true; /* overrun; later messages are still readable */
+        else if (received <= 0 && errno != EINTR)
+            break;
+        if (received <= 0 || sender.nl_pid != 0)
+            continue; /* trust only the kernel */
+        for (; nlmsg_ok(message, left); message = nlmsg_next(message, &left))
+            visitor.visit(visitor.arg, message);
+    }
+    return lost ? -ENOBUFS : 0;
+}
+
 /* --- batches --- */
 
 void netlink_batch_begin(struct netlink_batch *batch)

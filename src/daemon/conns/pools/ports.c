@@ -161,62 +161,38 @@ static void update_monitors(const struct ports *ports, const struct conf *conf)
 }
 
 /* Every nftables object has the name of its table as its first attribute. */
-static void note_table(struct ports *ports, struct nlmsghdr *message)
+static void note_table(void *arg, struct nlmsghdr *message)
 {
-    const struct nlattr *name =
-        message == NULL ? NULL : nlmsg_find_attr(message, sizeof(struct nfgenmsg), NFTA_TABLE_NAME);
+    struct ports *ports = arg;
+    const struct nlattr *name = nlmsg_find_attr(message, sizeof(struct nfgenmsg), NFTA_TABLE_NAME);
 
-    if (message == NULL || (message->nlmsg_pid != ports->kernel->netfilter.port && name != NULL &&
-                            (nla_strcmp(name, ports->rules.guard_name) == 0 ||
-                             nla_strcmp(name, ports->outgoing.egress.rules.guard_name) == 0)))
+    if (message->nlmsg_pid != ports->kernel->netfilter.port && name != NULL &&
+        (nla_strcmp(name, ports->rules.guard_name) == 0 ||
+         nla_strcmp(name, ports->outgoing.egress.rules.guard_name) == 0))
         ports->is_guard_damaged = true;
 }
 
+/* Notes a change of the local routes, by which `vips` may have come or gone. */
 static void note_moves(struct ports *ports, uint32_t vips)
 {
+    if (!ports->has_new_route)
+        ports->review_ns = clock_now_ns() + REVIEW_DELAY_NS;
+    ports->has_new_route = true;
     ports->needs_sweep |= vips;
     outgoing_note_moves(&ports->outgoing, vips);
 }
 
-static void note_route(struct ports *ports, struct nlmsghdr *message)
+static void note_route(void *arg, struct nlmsghdr *message)
 {
-    struct conf_address address = {0};
+    struct ports *ports = arg;
+    const struct rtmsg *header = nlmsg_data(message);
+    struct conf_address address = {.family = header->rtm_family};
 
-    if (!ports->has_new_route)
-        ports->review_ns = clock_now_ns() + REVIEW_DELAY_NS;
-    ports->has_new_route = true;
-    if (message == NULL) {
-        note_moves(ports, ports->rules.closed);
-        return;
-    }
-    address.family = ((const struct rtmsg *)nlmsg_data(message))->rtm_family;
-    (void)netlink_get(nlmsg_find_attr(message, sizeof(struct rtmsg), RTA_DST), address.bytes,
+    (void)netlink_get(nlmsg_find_attr(message, sizeof(*header), RTA_DST), address.bytes,
                       conf_family_bytes(address.family));
     const unsigned vip = find_vip(ports->conf, ports->rules.closed, &address);
-    if (vip < VIPS_MAX)
-        note_moves(ports, BIT(vip));
-}
 
-/* Passes each notification to `note`, or NULL if some were lost. */
-static void read_monitor(struct ports *ports, int fd,
-                         void (*note)(struct ports *, struct nlmsghdr *))
-{
-    union {
-        struct nlmsghdr first;
-        char bytes[16384];
-    } buffer;
-
-    for (unsigned i = 0; i < MESSAGES_MAX; i++) {
-        int length = (int)recv(fd, &buffer, sizeof(buffer), 0);
-
-        if (length < 0 && errno != ENOBUFS)
-            return;
-        if (length < 0)
-            note(ports, NULL);
-        for (struct nlmsghdr *at = &buffer.first; nlmsg_ok(at, length);
-             at = nlmsg_next(at, &length))
-            note(ports, at);
-    }
+    note_moves(ports, vip < VIPS_MAX ? BIT(vip) : 0);
 }
 
 /* --- the rules --- */
@@ -505,10 +481,14 @@ void ports_step(struct ports *ports, const struct loop *loop)
 
     if (loop_events(loop, ports->checker_fd) != 0)
         read_checker(ports);
-    if (loop_events(loop, ports->tables_fd) != 0)
-        read_monitor(ports, ports->tables_fd, note_table);
+    if (loop_events(loop, ports->tables_fd) != 0 &&
+        netlink_read_notifications(ports->tables_fd, NETLINK_VISITOR(note_table, ports),
+                                   MESSAGES_MAX) < 0)
+        ports->is_guard_damaged = true;
     if (loop_events(loop, ports->routes_fd) != 0) {
-        read_monitor(ports, ports->routes_fd, note_route);
+        if (netlink_read_notifications(ports->routes_fd, NETLINK_VISITOR(note_route, ports),
+                                       MESSAGES_MAX) < 0)
+            note_moves(ports, ports->rules.closed);
         outgoing_update(&ports->outgoing);
     }
     if ((ports->conf->pool_count > 0 || ports->held != 0 || ports->has_new_route) &&

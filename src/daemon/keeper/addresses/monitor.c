@@ -8,8 +8,6 @@
 #include <errno.h>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
-#include <netlink/attr.h>
-#include <netlink/msg.h>
 #include <netlink/netlink.h>
 #include <netlink/socket.h>
 #include <stddef.h>
@@ -82,26 +80,5 @@ int monitor_fd(const struct monitor *monitor)
 
 int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg)
 {
-    const int fd = monitor_fd(monitor);
-    _Alignas(struct nlmsghdr) char buffer[32768];
-    bool lost = false;
-
-    for (int reads = 0; reads < READS_MAX; reads++) {
-        struct sockaddr_nl sender = {0};
-        socklen_t sender_length = sizeof(sender);
-        const ssize_t received = recvfrom(fd, buffer, sizeof(buffer), MSG_DONTWAIT,
-                                          (struct sockaddr *)&sender, &sender_length);
-        struct nlmsghdr *message = (struct nlmsghdr *)(void *)buffer;
-        int left = (int)received;
-
-        if (received < 0 && errno == ENOBUFS)
-            lost = true; /* overrun; later messages are still readable */
-        else if (received <= 0 && errno != EINTR)
-            break;
-        if (received <= 0 || sender.nl_pid != 0)
-            continue; /* trust only the kernel */
-        for (; nlmsg_ok(message, left); message = nlmsg_next(message, &left))
-            visit(arg, message);
-    }
-    return lost ? -ENOBUFS : 0;
+    return netlink_read_notifications(monitor_fd(monitor), NETLINK_VISITOR(visit, arg), READS_MAX);
 }

@@ -59,6 +59,9 @@ int netlink_query(struct netlink *netlink, struct nl_msg *request, struct netlin
 /* Sends a request that returns no data, and frees it. Returns 0 or -errno. */
 int netlink_command(struct netlink *netlink, struct nl_msg *request);
 
+/* Visits the notifications pending on a socket. Returns 0, or -ENOBUFS if some were lost. */
+int netlink_read_notifications(int fd, struct netlink_visitor visitor, int reads_max);
+
 /* Requests that go to the kernel in one system call. The caller provides `bytes` and `size`. */
 struct netlink_batch {
     char *bytes; /* aligned for struct nlmsghdr */

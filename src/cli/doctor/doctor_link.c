@@ -192,7 +192,7 @@ static void look_up_route(struct doctor *doctor, struct netlink *netlink,
         const struct kernel_link *link = host_find_link(host, own->ifindex);
 
         if (link == NULL || !link->carrier || link->master != 0 || own->scope >= RT_SCOPE_LINK ||
-            local_find_route(to, &(struct local_route){.network = own->address}, 1) == NULL)
+            !local_network_contains(&own->address, to))
             continue;
         const unsigned egress = RTNETLINK_PATH(netlink, .from = own->address, .to = *to).ifindex;
 

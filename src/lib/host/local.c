@@ -5,10 +5,10 @@
 
 #include <stdio.h>
 
-static bool route_contains(const struct local_route *route, const struct conf_address *address)
+bool local_network_contains(const struct conf_address *network, const struct conf_address *address)
 {
-    return route->network.prefix != 0 && !conf_address_is_link_local_v6(&route->network) &&
-           conf_same_network(address, &route->network, route->network.prefix);
+    return network->prefix != 0 && !conf_address_is_link_local_v6(network) &&
+           conf_same_network(address, network, network->prefix);
 }
 
 static bool route_is_better(const struct local_route *route, const struct local_route *than)
@@ -24,7 +24,7 @@ const struct local_route *local_find_route(const struct conf_address *address,
     const struct local_route *best = NULL;
 
     for (size_t i = 0; i < count; i++)
-        if (route_contains(&routes[i], address) &&
+        if (local_network_contains(&routes[i].network, address) &&
             (best == NULL || route_is_better(&routes[i], best)))
             best = &routes[i];
     return best;

@@ -206,7 +206,7 @@ static bool fits_interface(const struct conf_address *address, const struct host
     bool is_elsewhere = false;
 
     for (size_t i = 0; i < host->route_count; i++) {
-        if (local_find_interface(address, &host->routes[i], 1) == 0)
+        if (!local_network_contains(&host->routes[i].network, address))
             continue;
         if (host->routes[i].ifindex == ifindex)
             return true;

@@ -29,14 +29,13 @@ static unsigned rate_address(const struct choice *choice, const struct kernel_ad
                              const struct conf_address *target)
 {
     const struct conf_address *address = &candidate->address;
-    const struct local_route network = {.network = *address};
 
     if (candidate->scope >= RT_SCOPE_LINK || candidate->mark == KERNEL_MARK ||
         (candidate->flags & IFA_F_DADFAILED) != 0 ||
         conf_has_vip_address(choice->view->conf, address))
         return 0;
     return MERIT_USABLE | (conf_node_has_address(choice->former, address) ? MERIT_IN_USE : 0U) |
-           (local_find_route(target, &network, 1) != NULL ? MERIT_NETWORK : 0U) |
+           (local_network_contains(address, target) ? MERIT_NETWORK : 0U) |
            ((candidate->flags & (IFA_F_SECONDARY | IFA_F_DEPRECATED)) == 0 ? MERIT_PERMANENT : 0U) |
            (address->prefix < conf_address_bits(address) ? MERIT_PREFIX : 0U) |
            ((candidate->flags & IFA_F_TENTATIVE) == 0 ? MERIT_READY : 0U) |

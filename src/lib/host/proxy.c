@@ -6,7 +6,8 @@
 void proxy_add(struct proxy_samples *samples, struct proxy_network network,
                const struct conf_address *address)
 {
-    if (samples->count < PROXY_SAMPLES_MAX && local_find_route(address, network.route, 1) != NULL &&
+    if (samples->count < PROXY_SAMPLES_MAX &&
+        local_network_contains(&network.route->network, address) &&
         !conf_address_is_non_host(address, network.route->network.prefix) &&
         !network.is_excluded(network.arg, address))
         samples->addresses[samples->count++] = *address;

@@ -50,10 +50,8 @@ static void visit_address(void *arg, struct nlmsghdr *message)
     if (!kernel_address_parse(message, &own) || own.mark == KERNEL_MARK ||
         conf_has_vip_address(conf, &own.address))
         return;
-    const struct local_route network = {.network = own.address};
-
     for (unsigned i = 0; i < conf->address_count; i++)
-        if (local_find_route(&conf->addresses[i], &network, 1) != NULL)
+        if (local_network_contains(&own.address, &conf->addresses[i]))
             survey->has_network[i] = true;
 }
 

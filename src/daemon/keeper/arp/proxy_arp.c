@@ -39,15 +39,11 @@ static void visit_connected_route(void *arg, struct nlmsghdr *message)
     struct network_search *search = arg;
     struct kernel_route route;
 
-    if (!kernel_route_parse(message, &route) || !route.is_direct ||
-        route.ifindex != search->ifindex)
-        return;
-    const struct local_route found = {.network = route.network};
-
-    if (route.network.prefix > search->network.network.prefix &&
+    if (kernel_route_parse(message, &route) && route.is_direct &&
+        route.ifindex == search->ifindex && route.network.prefix > search->network.network.prefix &&
         route.network.prefix < search->address.prefix &&
-        local_find_route(&search->address, &found, 1) != NULL)
-        search->network = found;
+        local_network_contains(&route.network, &search->address))
+        search->network.network = route.network;
 }
 
 /* Returns the connected network that contains `address`, or else the /24 (IPv6: /120) around it. */

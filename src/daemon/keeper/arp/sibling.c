@@ -34,16 +34,6 @@ static struct sibling *find_sibling(struct keeper *keeper, unsigned ifindex)
     return NULL;
 }
 
-static bool network_has_vip(const struct conf *conf, const struct conf_address *network)
-{
-    const struct local_route route = {.network = *network};
-
-    for (unsigned i = 0; i < conf->address_count; i++)
-        if (local_find_route(&conf->addresses[i], &route, 1) != NULL)
-            return true;
-    return false;
-}
-
 /* True for a VRRP virtual MAC address (keepalived's use_vmac), which identifies no single host. */
 static bool is_vrrp_mac(const uint8_t *mac)
 {
@@ -71,8 +61,12 @@ static void add_sibling(struct keeper *keeper, unsigned ifindex)
 
 void sibling_note_address(struct keeper *keeper, const struct kernel_address *address)
 {
-    if (network_has_vip(&keeper->conf, &address->address))
-        add_sibling(keeper, address->ifindex);
+    for (unsigned i = 0; i < keeper->conf.address_count; i++) {
+        if (local_network_contains(&address->address, &keeper->conf.addresses[i])) {
+            add_sibling(keeper, address->ifindex);
+            return;
+        }
+    }
 }
 
 void sibling_open(struct keeper *keeper)

@@ -19,8 +19,8 @@
 #include <sys/socket.h>
 
 struct search {
-    const struct conf *conf;
-    const struct conf_vip *section;
+    const struct conf_address *addresses;
+    unsigned count;
     bool is_connected[CONF_ADDRESSES_MAX]; /* a connected route contains the address */
 };
 
@@ -36,10 +36,8 @@ static void visit_route(void *arg, struct nlmsghdr *message)
 
     if (!host_connected_parse(message, &route))
         return;
-    for (unsigned i = 0; i < search->section->address_count; i++)
-        if (local_find_route(&search->conf->addresses[search->section->address_first + i], &route,
-                             1) != NULL)
-            search->is_connected[i] = true;
+    for (unsigned i = 0; i < search->count; i++)
+        search->is_connected[i] |= local_network_contains(&route.network, &search->addresses[i]);
 }
 
 void network_route_add(struct keeper *keeper, unsigned vip)
@@ -47,7 +45,7 @@ void network_route_add(struct keeper *keeper, unsigned vip)
     const struct conf_vip *section = &keeper->conf.vips[vip];
     const struct conf_address *addresses = &keeper->conf.addresses[section->address_first];
     const struct interface *interface = interfaces_of_vip(keeper, vip);
-    struct search search = {.conf = &keeper->conf, .section = section};
+    struct search search = {.addresses = addresses, .count = section->address_count};
     bool any = false;
 
     for (unsigned i = 0; i < section->address_count && section->interface[0] != '\0'; i++)

@@ -121,13 +121,9 @@ static void keeper_init(struct keeper *keeper, const struct conf *conf)
 /* VIPs on the same interface share one entry. */
 static void assign_interface(struct keeper *keeper, unsigned vip, const char *name)
 {
-    unsigned i = 0;
-
-    while (i < keeper->interface_count && strcmp(keeper->interfaces[i].name, name) != 0)
-        i++;
-    if (i == keeper->interface_count)
+    if (interfaces_find(keeper, name) == NULL)
         interfaces_init(&keeper->interfaces[keeper->interface_count++], name);
-    keeper->interface_of[vip] = (uint8_t)i;
+    keeper->interface_of[vip] = (uint8_t)(interfaces_find(keeper, name) - keeper->interfaces);
 }
 
 static int open_kernel(struct keeper *keeper)

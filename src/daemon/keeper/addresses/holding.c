@@ -47,9 +47,7 @@ uint64_t holding_next_ns(const struct keeper *keeper, unsigned vip, uint64_t now
 
     if (keeper->deadline.due_ns != 0 && state.phase == VIP_HELD && state.lateness_ns == 0)
         state.deadline_ns = CLOCK_NEVER_NS; /* the engine's timer wakes the keeper */
-    const uint64_t probe_ns = vip_probe_ns(&state, keeper->conf.interval_ns);
-    const uint64_t next_ns = vip_next_ns(&state, now_ns);
-    return span_min(probe_ns, next_ns);
+    return span_min(vip_probe_ns(&state, keeper->conf.interval_ns), vip_next_ns(&state, now_ns));
 }
 
 static const char *why_removed(const struct vip *vip, uint64_t now_ns)

@@ -156,11 +156,6 @@ void placement_update(struct keeper *keeper)
 #define SEARCH_EVERY_NS     NS_PER_S
 #define SEARCH_PAUSE_FACTOR 20
 
-static const struct conf_address *address_of(const struct keeper *keeper, unsigned vip)
-{
-    return conf_first_address(&keeper->conf, vip);
-}
-
 /* True if the VIP has no configured interface, and the one found by its route is unusable. */
 static bool has_lost_interface(const struct keeper *keeper, unsigned vip)
 {
@@ -195,7 +190,7 @@ static void visit_lost_route(void *arg, struct nlmsghdr *message)
         const struct local_route routes[] = {search->best[vip], next};
         const struct local_route *best =
             needs_interface(search->keeper, vip)
-                ? local_find_route(address_of(search->keeper, vip), routes, 2)
+                ? local_find_route(conf_first_address(&search->keeper->conf, vip), routes, 2)
                 : NULL;
 
         if (best != NULL)
@@ -249,7 +244,8 @@ static void move_vip(struct keeper *keeper, unsigned vip, const char *name)
 static bool any_needs_interface(const struct keeper *keeper, uint8_t family)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (needs_interface(keeper, vip) && address_of(keeper, vip)->family == family)
+        if (needs_interface(keeper, vip) &&
+            conf_first_address(&keeper->conf, vip)->family == family)
             return true;
     return false;
 }
@@ -275,7 +271,7 @@ static void search_routes(struct keeper *keeper, uint8_t family)
             move_vip(keeper, vip, name);
         if (ifindex != 0)
             placement->lost_address &= ~bit;
-        else if (address_of(keeper, vip)->family == family)
+        else if (conf_first_address(&keeper->conf, vip)->family == family)
             placement->lost_network |= bit;
     }
     placement->lost_network &= placement->lost_address;

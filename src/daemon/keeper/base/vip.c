@@ -211,9 +211,8 @@ enum vip_due vip_due(const struct vip *vip, uint64_t now_ns)
 uint64_t vip_next_ns(const struct vip *vip, uint64_t now_ns)
 {
     const uint64_t end = vip->phase == VIP_ABSENT ? CLOCK_NEVER_NS : end_ns(vip);
-    const uint64_t renew = renew_ns(vip, now_ns);
 
-    return renew < end ? renew : end;
+    return span_min(renew_ns(vip, now_ns), end);
 }
 
 /* The kernel may round an address's lifetime down, and the keeper may wake late, by this much. */

@@ -199,8 +199,7 @@ static void install_tables(struct keeper *keeper, const struct new_tables *table
 /* Reads the state of new interfaces and addresses, as at startup. */
 static void read_new_links(struct keeper *keeper, const struct new_tables *tables)
 {
-    if (updates_resync(keeper) < 0)
-        keeper->updates.resync = true;
+    (void)updates_resync(keeper); /* retried by settle_all() if it fails */
     placement_update(keeper);
     for (unsigned i = 0; i < keeper->interface_count; i++)
         if (tables->is_new_link[i])

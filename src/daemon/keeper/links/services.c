@@ -84,11 +84,8 @@ uint64_t services_stop_wait_ns(const struct keeper *keeper)
 {
     uint64_t longest_ns = 0;
 
-    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
-        const uint64_t wait_ns = conf_vip_stop_wait_ns(&keeper->conf.vips[vip]);
-
-        longest_ns = span_max(wait_ns, longest_ns);
-    }
+    for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
+        longest_ns = span_max(longest_ns, conf_vip_stop_wait_ns(&keeper->conf.vips[vip]));
     /* A wait in progress may have started with a longer timeout, before a reload. */
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const uint64_t until_ns = keeper->handover.vips[vip].until_ns;

@@ -234,12 +234,10 @@ uint64_t routes_next_ns(const struct keeper *keeper)
 /* Returns the check interval, at most half the shortest route lifetime. */
 static uint64_t check_interval_ns(const struct keeper *keeper)
 {
-    uint64_t interval_ns = CHECK_NS;
-
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
         if (is_held(keeper, vip) && keeper->conf.vips[vip].kernel_lease_s == 1)
-            interval_ns = NS_PER_S / 2;
-    return interval_ns;
+            return NS_PER_S / 2;
+    return CHECK_NS;
 }
 
 void routes_step(struct keeper *keeper)

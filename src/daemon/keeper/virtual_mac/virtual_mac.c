@@ -449,8 +449,7 @@ uint64_t virtual_mac_next_ns(const struct keeper *keeper)
     uint64_t next_ns = CLOCK_NEVER_NS;
 
     for (unsigned vip = 0; vip < VIPS_MAX; vip++)
-        if (due_ns(keeper, vip) < next_ns)
-            next_ns = due_ns(keeper, vip);
+        next_ns = span_min(next_ns, due_ns(keeper, vip));
     return next_ns;
 }
 

@@ -7,8 +7,6 @@
 #include <linux/rtnetlink.h>
 #include <string.h>
 
-#define BIT(vip) (UINT32_C(1) << (vip))
-
 static uint32_t find_wanted(const struct port_rules *ports)
 {
     uint32_t vips = 0;

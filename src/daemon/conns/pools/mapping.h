@@ -9,6 +9,8 @@
 
 #include "ipc/ports.h"
 
+#define BIT(vip) (UINT32_C(1) << (vip))
+
 struct replica {
     uint64_t id;
     struct conf_address address; /* with the prefix of its network */

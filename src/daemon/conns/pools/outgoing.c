@@ -28,8 +28,6 @@
  * source port, so a second sweep follows. */
 #define RECLAIMS 2U
 
-#define BIT(vip) (UINT32_C(1) << (vip))
-
 /* --- the addresses --- */
 
 enum fate {

@@ -40,8 +40,6 @@
 /* The most messages to read from one socket in one loop iteration. */
 #define MESSAGES_MAX 64
 
-#define BIT(vip) (UINT32_C(1) << (vip))
-
 /* Returns the one of `vips` that has the address, or VIPS_MAX. */
 static unsigned find_vip(const struct conf *conf, uint32_t vips, const struct conf_address *address)
 {

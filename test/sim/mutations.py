@@ -226,7 +226,7 @@ MUTANTS = {
         ("    uint64_t round_ns = timing_round(members_interval(member));",
          "    uint64_t round_ns = timing_round(core->config.interval_ns);")]},
     "a claimant is waited for by one's own interval": {"core/holding/claim.c": [(
-        "members_interval(member) > interval_ns)", "false)")]},
+        "if (member_has_record(&core->members[node]))", "if (false)")]},
     "a new node does not wait for members": {"core/discovery/discovery.c": [(
         "event->discovery.waits = waits;", "event->discovery.waits = false;")]},
     "holders do not broadcast": {"core/discovery/discovery.c": [(
@@ -249,7 +249,7 @@ MUTANTS = {
         "sum->is_drained |= (core->drained_vips",
         "sum->is_drained = core->drained || (core->drained_vips")]},
     "a holder forwards to a dead host": {"core/holding/preserve.c": [(
-        " || core->members[node].state == MEMBER_DEAD ||", " ||")]},
+        "core->members[node].state == MEMBER_DEAD || ", "")]},
 }
 
 # Mutants of quorum mode, caught with --mode quorum.

@@ -362,8 +362,7 @@ UNITS = QUORUM_UNITS | {
             "if (!confirmed && message->record_count == 0)",
             "if (false)")]},
         "those who are not heard need not understand it": {"core/membership/records.c": [(
-            "        if (members_is_peer(core, node) &&",
-            "        if (members_is_peer(core, node) && members_is_live(core, node) &&")]},
+            "members_peers(core)", "members_live_peers(core)")]},
         "a record that was missed is not asked for": {"core/membership/records.c": [(
             "return probe_limited(core, message->peer, message->peer) ?",
             "return true ?")]},

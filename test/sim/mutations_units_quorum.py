@@ -70,8 +70,7 @@ QUORUM_UNITS = {
         "who is not heard claims": {"core/holding/own.c": [(
             " && core->members[node].hears_me", "")]},
         "who hears through others alone claims": {"core/holding/own.c": [(
-            "            !members_is_missing(core, node, then) && core->",
-            "            core->")]},
+            "!members_is_missing(core, node, then) && core->", "core->")]},
         "a holder needs more than votes": {"core/holding/own.c": [(
             "electorate_is_majority(core, seen) || holds_any(core)",
             "electorate_is_majority(core, seen)")]},

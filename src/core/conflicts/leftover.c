@@ -81,7 +81,7 @@ bool leftover_may_predate_start(const struct core *core, uint8_t vip)
 {
     if (!lease_is_needed(core, vip))
         return false;
-    EACH_BIT (node, core->config.vips[vip].candidates & core->nodes & ~BIT(core->config.self))
+    EACH_BIT (node, core->config.vips[vip].candidates & members_peers(core))
         if (core->members[node].state == MEMBER_UNKNOWN &&
             mono_before(core->now, lifetime_ends_after(core, vip, node, core->started_at)))
             return true;

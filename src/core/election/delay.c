@@ -71,7 +71,7 @@ static struct mono booted_ends(const struct core *core, uint8_t vip)
     const struct mono latest = mono_add(claims_at, BACKUP_NS);
     if (claims_at.ns == 0 || !is_pending(core, latest) || election_holder(core, vip) != NODE_NONE)
         return claims_at;
-    EACH_BIT (node, members_live(core) & ~BIT(core->config.self)) {
+    EACH_BIT (node, members_live_peers(core)) {
         const struct record_vip *entry = members_entry(core, node, vip);
         if (entry != NULL && entry->delay.kind == DELAY_BOOTED &&
             election_prefers(core, vip, node, core->config.self))
@@ -138,7 +138,7 @@ static bool heeds_promoter(const struct core *core, uint8_t vip)
 {
     if (!core->config.heeds_promoter || core->config.vips[vip].is_pooled)
         return false;
-    EACH_BIT (node, members_live(core) & ~BIT(core->config.self))
+    EACH_BIT (node, members_live_peers(core))
         if (core->members[node].record.may_promote)
             return true;
     return false;
@@ -196,7 +196,7 @@ struct mono delay_listening_ends(const struct core *core, uint8_t vip)
         members_live(core) != BIT(core->config.self))
         return ret;
     bool may_run = !core->peer_heard;
-    EACH_BIT (node, core->nodes & ~BIT(core->config.self))
+    EACH_BIT (node, members_peers(core))
         may_run |= core->members[node].state != MEMBER_LEFT;
     return may_run ? mono_max(ret, mono_add(claims_at, span_ns)) : ret;
 }
@@ -287,8 +287,7 @@ void delay_note_results(struct core *core)
 /* A silent candidate does not count as drained: this node's own network may be at fault. */
 static bool are_others_drained(const struct core *core, uint8_t vip)
 {
-    const uint64_t others =
-        core->config.vips[vip].candidates & core->nodes & ~BIT(core->config.self);
+    const uint64_t others = core->config.vips[vip].candidates & members_peers(core);
     EACH_BIT (node, others)
         if (!members_is_live(core, node) || members_entry(core, node, vip) == NULL ||
             election_tier(core, vip, node) != TIER_DRAINED)

@@ -93,7 +93,7 @@ static uint64_t find_failed_nodes(const struct core *core, uint8_t vip)
             continue;
         if (core->health[check].state == CHECK_FAILED)
             ret |= self;
-        EACH_BIT (peer, members_live(core) & ~self)
+        EACH_BIT (peer, members_live_peers(core))
             if (core->members[peer].record.failed_check == config->id)
                 ret |= BIT(peer);
     }

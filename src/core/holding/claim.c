@@ -59,7 +59,7 @@ static bool may_be_unheard(const struct core *core)
 /* Returns the reason for the fault of an address that has answered the probes. */
 static enum reason answered_reason(const struct core *core)
 {
-    const bool hears_peer = (members_live(core) & ~BIT(core->config.self)) != 0;
+    const bool hears_peer = members_live_peers(core) != 0;
     return may_be_unheard(core) && !hears_peer ? REASON_ADDRESS_ANSWERED : REASON_ADDRESS_USED;
 }
 
@@ -191,12 +191,9 @@ static void probe_holder(struct core *core, uint8_t vip, uint8_t holder)
 static uint64_t address_lifetime_ns(const struct core *core, uint64_t nodes)
 {
     uint64_t interval_ns = core->config.interval_ns;
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        const struct member *member = &core->members[node];
-        if ((nodes & BIT(node)) != 0 && member_has_record(member) &&
-            members_interval(member) > interval_ns)
-            interval_ns = members_interval(member);
-    }
+    EACH_BIT (node, nodes)
+        if (member_has_record(&core->members[node]))
+            interval_ns = span_max(interval_ns, members_interval(&core->members[node]));
     return timing_detection(interval_ns);
 }
 

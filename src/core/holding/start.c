@@ -70,9 +70,8 @@ static bool has_replied(const struct member *member, const struct arbiter *arbit
 static bool is_reached(const struct core *core, uint8_t node, const struct arbiter *arbiter)
 {
     const struct record *record = &core->members[node].record;
-    for (uint8_t other = 0; other < core->config.node_count; other++)
-        if (members_is_peer(core, other) &&
-            mono_reached(core->members[other].answered, arbiter->vip_hello.since) &&
+    EACH_BIT (other, members_peers(core))
+        if (mono_reached(core->members[other].answered, arbiter->vip_hello.since) &&
             (other == node || !members_may_miss(core, record, other)))
             return true;
     return false;
@@ -104,11 +103,9 @@ static bool rejoin_waits(const struct core *core, uint8_t vip)
     const struct arbiter *arbiter = &core->arbiters[vip];
     bool misses = false;
     bool hears = false;
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        if (members_is_peer(core, node)) {
-            misses |= may_hold_unseen(core, vip, node);
-            hears |= has_replied(&core->members[node], arbiter);
-        }
+    EACH_BIT (node, members_peers(core)) {
+        misses |= may_hold_unseen(core, vip, node);
+        hears |= has_replied(&core->members[node], arbiter);
     }
     /* During a long outage any node may have started. */
     bool was_long = mono_elapsed(arbiter->vip_hello.since, arbiter->rejoin.lost) > RESOLVE_NS;

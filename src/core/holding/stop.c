@@ -57,9 +57,8 @@ void stop_step(struct core *core, bool timer)
     }
     core->phases.rounds++;
     core->phases.next = mono_add(core->now, timing_claim_spacing(core->config.interval_ns));
-    for (uint8_t node = 0; node < core->config.node_count; node++)
-        if (members_is_peer(core, node))
-            (void)outbox_to(core, node);
+    EACH_BIT (node, members_peers(core))
+        (void)outbox_to(core, node);
 }
 
 void stop_retire(struct core *core, uint64_t vips)

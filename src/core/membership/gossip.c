@@ -52,14 +52,10 @@ void gossip_pass_on(struct core *core, uint8_t node, uint8_t from)
     struct member *member = &core->members[node];
     if (mono_reached(core->now, member->waiting_until))
         member->waiting_peers = 0;
-    for (uint8_t peer = 0; peer < core->config.node_count; peer++) {
-        if (peer == node || peer == from || peer == core->config.self ||
-            !members_is_live(core, peer))
-            continue;
+    EACH_BIT (peer, members_live_peers(core) & ~BIT(node) & ~BIT(from))
         if ((member->waiting_peers & BIT(peer)) != 0 ||
             has_chosen_me_as_relay(core, &core->members[peer].record, core->config.nodes[node].id))
             gossip_relay(core, peer, node);
-    }
     member->waiting_peers = 0;
 }
 

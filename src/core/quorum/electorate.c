@@ -158,10 +158,9 @@ enum voters_change core_may_change_voters(const struct core *core, const struct 
         return VOTERS_ALLOWED;
     if (core->voters.changing)
         return hash == core->voters.former_hash ? VOTERS_ALLOWED : VOTERS_CHANGING;
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
+    EACH_BIT (node, members_live_peers(core)) {
         uint32_t config = core->members[node].record.config;
-        if (node != core->config.self && members_is_live(core, node) &&
-            config != core->config.config && config != next->config)
+        if (config != core->config.config && config != next->config)
             return VOTERS_DIFFER;
     }
     bool is_third = hash != core->voters.former_hash;

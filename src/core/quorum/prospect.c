@@ -7,11 +7,6 @@
 #include "membership/members.h"
 #include "quorum/quorum.h"
 
-static const struct record *record_of(const struct core *core, uint8_t node)
-{
-    return node == core->config.self ? &core->draft : &core->members[node].record;
-}
-
 /* Returns the longest lease in the voter's record. After a reload, it may grant longer ones too. */
 static uint64_t longest_reported_ns(const struct core *core, uint8_t voter)
 {
@@ -30,7 +25,7 @@ static bool accepts_lease(const struct core *core, uint8_t vip, uint8_t voter, u
     /* A voter with the claimant's configuration accepts its lease. The voter's record cannot be
      * used to decide that, because it may report a shortened lease while the voter holds any VIP
      * [SPEC R140]. */
-    if (record_of(core, voter)->config == record_of(core, claimant)->config)
+    if (members_record(core, voter)->config == members_record(core, claimant)->config)
         return true;
     const struct record_vip *entry = members_entry(core, voter, vip);
     const uint64_t lease_ns = claimant == core->config.self
@@ -90,8 +85,8 @@ static bool grants_as_much(const struct core *core, uint8_t vip, uint8_t voter, 
 
 static bool are_in_contact(const struct core *core, uint8_t a, uint8_t b)
 {
-    return !members_is_unheard(core, record_of(core, a), b) &&
-           !members_is_unheard(core, record_of(core, b), a);
+    return !members_is_unheard(core, members_record(core, a), b) &&
+           !members_is_unheard(core, members_record(core, b), a);
 }
 
 bool prospect_is_out_of_reach(const struct core *core, uint8_t vip, uint8_t claimant)

@@ -168,6 +168,12 @@ static inline bool entry_has_contact(const struct record_vip *entry, unsigned fl
     return entry != NULL && (entry->contact.flags & flags) != 0;
 }
 
+/* Is `at` less than `span_ns` ago? A time of 0 stands for "never", and is not recent. */
+static inline bool is_recent(struct mono now, struct mono at, uint64_t span_ns)
+{
+    return at.ns != 0 && mono_elapsed(now, at) < span_ns;
+}
+
 /* Returns the slot of the VIP with that id, or vip_count. */
 static inline uint8_t vip_by_id(const struct core *core, uint32_t id)
 {
@@ -196,6 +202,11 @@ static inline bool own_may_hold(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     return arbiter->in_kernel || arbiter->adding || arbiter->removing;
+}
+
+static inline bool own_holds_or_adds(const struct core *core, uint8_t vip)
+{
+    return core->arbiters[vip].state == VIP_HOLDING || core->arbiters[vip].adding;
 }
 
 /* Returns the state to publish. Until the kernel confirms the removal, a fault still shows as

@@ -166,7 +166,8 @@ static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint
         return CAUSE_NOT_READY;
     if (entry->state == VIP_FAULT)
         return CAUSE_FAULT;
-    if (entry_has_contact(entry, CONTACT_CUT_OFF) || verify_result(core, vip, node) == VERIFIED_NO)
+    if (entry_has_contact(entry, CONTACT_CUT_OFF) ||
+        (verify_results(core, vip).unverified & BIT(node)) != 0)
         return CAUSE_CUT_OFF;
     /* Services are often stopped during the maintenance for which a node was drained. */
     if (election_tier(core, vip, node) == TIER_DRAINED && entry->state != VIP_HOLDING)
@@ -288,15 +289,9 @@ static struct finding judge_protection(const struct subject *subject)
  * its own port or the holder's is at fault, so an outage is assumed. */
 static uint64_t find_unanswered(const struct subject *subject)
 {
-    const struct core *core = subject->core;
-    uint64_t ret = 0;
-    EACH_BIT (node, members_live(core)) {
-        const enum verified result = verify_result(core, subject->vip, node);
-        if (result == VERIFIED_YES)
-            return 0;
-        ret |= result == VERIFIED_NO ? BIT(node) : 0;
-    }
-    return verify_lost_ns(core, subject->vip, subject->now) < PROBE_AFTER_RESTART_NS ? 0 : ret;
+    const struct verify_results results = verify_results(subject->core, subject->vip);
+    const uint64_t lost_ns = verify_lost_ns(subject->core, subject->vip, subject->now);
+    return results.verified != 0 || lost_ns < PROBE_AFTER_RESTART_NS ? 0 : results.unverified;
 }
 
 static struct finding judge_unhealthy_holder(const struct subject *subject)

@@ -82,11 +82,9 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
     view_conflict(core, vip, now, ret);
     preserve_view(core, vip, now, ret);
     __builtin_memcpy(ret->answered_mac, arbiter->answered_mac, sizeof ret->answered_mac);
-    for (uint8_t node = 0; node < core->config.node_count; node++) {
-        enum verified result = verify_result(core, vip, node);
-        ret->verified |= result == VERIFIED_YES ? BIT(node) : 0;
-        ret->unverified |= result == VERIFIED_NO ? BIT(node) : 0;
-    }
+    const struct verify_results results = verify_results(core, vip);
+    ret->verified = results.verified;
+    ret->unverified = results.unverified;
     ret->verified_ns = ret->verified != 0 ? 0 : verify_lost_ns(core, vip, now);
 }
 
@@ -252,6 +250,7 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
     uint8_t holder = election_holder(core, vip);
     uint64_t others = members_live(core) & ~(holder == NODE_NONE ? 0 : BIT(holder));
     const uint32_t owner = tenancy_owner(core, vip, 0);
+    const uint64_t cut_off = verify_results(core, vip).unverified | reach_cut_off_nodes(core, vip);
     struct standby_view ret = {0};
     EACH_BIT (node, others & core->config.vips[vip].candidates) {
         const struct record_vip *entry = members_entry(core, node, vip);
@@ -260,8 +259,7 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
             continue;
         const uint8_t tier = election_tier(core, vip, node);
         const bool is_eligible = group_best(core, vip, ~BIT(node)) == node;
-        const bool is_cut_off = verify_result(core, vip, node) == VERIFIED_NO ||
-                                entry_has_contact(entry, CONTACT_CUT_OFF);
+        const bool is_cut_off = (cut_off & BIT(node)) != 0;
         if (tier == TIER_HEALTHY && is_eligible && !is_cut_off && !tenancy_competes(entry, owner))
             ret.ready |= BIT(node);
         else if (tier == TIER_DRAINED

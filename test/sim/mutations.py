@@ -110,8 +110,7 @@ MUTANTS = {
         "if (node != peer && node != core->config.self && members_is_live(core, node))",
         "if (node == NODE_NONE && members_is_live(core, node))")]},
     "the deadline is never moved": {"core/beat.c": [(
-        "if (wanted && !lease_is_needed(core, vip) && !own_cannot_send(core))",
-        "if (wanted && core->random_key[0] == 0)")]},
+        "!lease_is_needed(core, vip) && !own_cannot_send(core))", "core->random_key[0] == 0)")]},
     "the deadline is too long": {"core/holding/vip.c": [(
         ": mono_add(core->now, lifetime_ns(core));",
         ": mono_add(core->now, 4 * timing_detection(core->config.interval_ns));")]},

@@ -86,11 +86,11 @@ UNITS = QUORUM_UNITS | {
             "if (has_failed_once(core, vip))",
             "if (false)")]},
         "kept connections wait for fall": {"core/holding/preserve.c": [(
-            "fitness.has_failed || fitness.is_falling;", "fitness.has_failed;")]},
+            "fitness.has_failed || fitness.checks.falling != 0;", "fitness.has_failed;")]},
         "packets go to a dead node": {"core/holding/preserve.c": [(
             "core->members[node].state == MEMBER_DEAD", "false")]},
         "sockets are aborted without another holder": {"core/holding/preserve.c": [(
-            "return holder != NODE_NONE && holder != core->config.self;", "return true;")]},
+            "return election_other_holder(core, vip) != NODE_NONE;", "return true;")]},
         "conns is not told of another holder": {"core/holding/preserve.c": [(
             "a->is_superseded == b->is_superseded", "true")]},
     },

@@ -2,14 +2,11 @@
 /* names: the printed names of states and reasons. */
 #include "state.h"
 
-static const char *const reasons[] = {
-#define X(name, code, text) text,
-    REASONS(X)
-#undef X
-};
-
-static const char *const reason_codes[] = {
-#define X(name, code, text) code,
+static const struct {
+    const char *code;
+    const char *text;
+} reasons[] = {
+#define X(name, code, text) {code, text},
     REASONS(X)
 #undef X
 };
@@ -91,13 +88,13 @@ bool reason_has_mac(enum reason reason)
 const char *reason_text(enum reason reason)
 {
     ASSERT(reason < REASON_COUNT);
-    return reasons[reason];
+    return reasons[reason].text;
 }
 
 const char *reason_code(enum reason reason)
 {
     ASSERT(reason < REASON_COUNT);
-    return reason_codes[reason];
+    return reasons[reason].code;
 }
 
 const char *delay_kind_code(unsigned kind)

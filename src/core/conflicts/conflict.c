@@ -78,8 +78,7 @@ static bool lacks_report(const struct core *core, uint8_t vip, uint64_t nodes)
 static bool may_be_unreported(struct core *core, uint8_t vip)
 {
     struct conflict *conflict = &core->conflicts[vip];
-    bool was_unreported = conflict->unreported.ns != 0 &&
-                          mono_elapsed(core->now, conflict->unreported) < JUDGE_AFTER_NS;
+    bool was_unreported = is_recent(core->now, conflict->unreported, JUDGE_AFTER_NS);
     if (lacks_report(core, vip, members_in_states(core, vip, HAS_VIP))) {
         conflict->unreported = core->now;
         conflict->unreported_since = was_unreported ? conflict->unreported_since : core->now;
@@ -229,9 +228,7 @@ static void note_heirs(struct core *core, uint8_t vip)
  * this node can end the split brain [SPEC R167]. */
 static void yield_to_occupant(struct core *core, uint8_t vip, uint8_t node)
 {
-    const struct arbiter *arbiter = &core->arbiters[vip];
-    if (mono_reached(core->now, core->conflicts[vip].yields_until) ||
-        (arbiter->state != VIP_HOLDING && !arbiter->adding))
+    if (mono_reached(core->now, core->conflicts[vip].yields_until) || !own_holds_or_adds(core, vip))
         return;
     claim_answered(core, vip, macs_for_vip(core, node, vip));
     vip_remove_addresses(core, vip);
@@ -342,9 +339,8 @@ void conflict_migrated(struct core *core)
 static bool was_given_up(const struct core *core, uint8_t vip, uint64_t mac)
 {
     struct mono freed = mono_max(core->arbiters[vip].freed, core->conflicts[vip].fell_silent);
-    return vip_is_being_freed(core, vip) ||
-           (mac == core->conflicts[vip].released_mac && freed.ns != 0 &&
-            mono_elapsed(core->now, freed) < CONFLICT_REPORT_NS);
+    return vip_is_being_freed(core, vip) || (mac == core->conflicts[vip].released_mac &&
+                                             is_recent(core->now, freed, CONFLICT_REPORT_NS));
 }
 
 void conflict_set_own_mac(struct core *core, uint8_t vip, const uint8_t mac[static 6])
@@ -421,9 +417,7 @@ static uint64_t recently_seen_mac(const struct core *core, uint8_t vip)
     const struct conflict *conflict = &core->conflicts[vip];
     if ((core->links[core->config.self].occupied & BIT(vip)) != 0)
         return own_mac(core, vip);
-    bool lately =
-        conflict->seen.ns != 0 && mono_elapsed(core->now, conflict->seen) < CONFLICT_REPORT_NS;
-    return lately ? conflict->mac : MAC_NONE;
+    return is_recent(core->now, conflict->seen, CONFLICT_REPORT_NS) ? conflict->mac : MAC_NONE;
 }
 
 /* Reporting on unused pool addresses would only make each heartbeat a new record [SPEC R135]. */

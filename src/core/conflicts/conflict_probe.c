@@ -34,8 +34,7 @@
  * second. */
 static uint64_t probe_spacing_ns(const struct core *core)
 {
-    const uint64_t all_ns = core->size * NS_PER_S / 4;
-    return all_ns > 2 * NS_PER_S ? all_ns : 2 * NS_PER_S;
+    return span_max(core->size * NS_PER_S / 4, 2 * NS_PER_S);
 }
 
 /* Can this node probe? While claiming or in the fault state, it already sends probes [SPEC R66]. */
@@ -91,10 +90,7 @@ static bool would_have_replied(const struct core *core, uint8_t vip, uint64_t si
     uint64_t needed_ns = core->config.vips[vip].address_count * VERIFIED_WITHIN_NS;
     for (uint8_t other = 0; other < core->config.vip_count; other++)
         needed_ns += other != vip && core->arbiters[other].holder != NODE_NONE ? REPORT_TURN_NS : 0;
-    EACH_BIT (node, core->nodes)
-        if (verify_result(core, vip, node) == VERIFIED_YES)
-            return silent_ns > needed_ns;
-    return false;
+    return silent_ns > needed_ns && verify_results(core, vip).verified != 0;
 }
 
 /* A peer that never heard the former holder goes on reporting it after its death [SPEC R83]. */

@@ -8,7 +8,6 @@
 #include "conflicts/leftover.h"
 
 #include "base/outbox.h"
-#include "base/timing.h"
 #include "common/sole.h"
 #include "conflicts/linkprobe.h"
 #include "conflicts/verify.h"

@@ -22,7 +22,11 @@ void verify_forget(struct core *core, uint8_t node);
 uint64_t verify_lost_ns(const struct core *core, uint8_t vip, struct mono now);
 /* Adds the result of this node's probes of the VIP to `link`. */
 void verify_compose(const struct core *core, uint8_t vip, struct record_link *link);
-/* Returns whether the current holder replied to the node's latest probes. */
-enum verified verify_result(const struct core *core, uint8_t vip, uint8_t node);
+/* The live nodes whose probes the VIP's current holder answers, and does not answer. */
+struct verify_results {
+    uint64_t verified;
+    uint64_t unverified;
+};
+struct verify_results verify_results(const struct core *core, uint8_t vip);
 void verify_reload(struct core *core, const struct core_config *former,
                    const struct core_reload *reload);

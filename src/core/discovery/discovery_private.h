@@ -36,6 +36,8 @@ bool roster_runs_unheard(const struct discovery *discovery, const struct discove
 bool roster_is_contender(const struct discovery *discovery, const struct discovery_peer *peer);
 /* May the peer be forgotten without an operator's request? */
 bool roster_is_forgettable(const struct discovery *discovery, int peer);
+/* Does a live node, or this one, have one of the contact's addresses? */
+bool roster_has_live_address(const struct discovery *discovery, const struct contact *contact);
 bool roster_is_alone(const struct discovery *discovery);
 bool roster_is_full(const struct discovery *discovery);
 uint32_t roster_digest(const struct discovery *discovery);

@@ -19,12 +19,8 @@ static uint16_t tag_of(const struct discovery *discovery, const struct ip_addres
 
 static bool is_live_address(const struct discovery *discovery, const struct ip_address *address)
 {
-    for (int i = 0; i < discovery->peer_count; i++) {
-        const struct contact *contact = &discovery->peers[i].contact;
-        if (contact_has_address(contact, address) && roster_is_live(discovery, contact->id))
-            return true;
-    }
-    return contact_has_address(&discovery->self, address);
+    const struct contact host = {.address_count = 1, .addresses = {*address}};
+    return roster_has_live_address(discovery, &host);
 }
 
 /* Is it the address of a node that has replied, possibly before this node started? */

@@ -128,8 +128,7 @@ bool roster_is_joining(const struct discovery *discovery, const struct discovery
 /* A duplicate node replies under the same name, and waits for the name's owner to be forgotten. */
 void roster_note_shown(struct discovery_peer *peer, struct mono at)
 {
-    const bool has_duplicate = peer->duplicate_heard.ns != 0 &&
-                               mono_elapsed(at, peer->duplicate_heard) < DUPLICATE_GONE_NS;
+    const bool has_duplicate = is_recent(at, peer->duplicate_heard, DUPLICATE_GONE_NS);
     if (mono_before(peer->shown, at) && !has_duplicate) {
         peer->shown = at;
         peer->tests_left = SHOWN_TESTS;
@@ -349,8 +348,7 @@ void roster_follow_swarm(struct discovery *discovery, const uint64_t *keys, unsi
     }
 }
 
-/* Does a live node, or this one, now have one of the contact's addresses? */
-static bool is_replaced(const struct discovery *discovery, const struct contact *contact)
+bool roster_has_live_address(const struct discovery *discovery, const struct contact *contact)
 {
     for (int i = 0; i < discovery->peer_count; i++) {
         const struct contact *other = &discovery->peers[i].contact;
@@ -367,7 +365,8 @@ void roster_expire(struct discovery *discovery)
         if (roster_is_live(discovery, peer->contact.id)) {
             peer->seen = discovery->now;
             peer->is_joining = false;
-        } else if (roster_is_forgettable(discovery, i) && is_replaced(discovery, &peer->contact)) {
+        } else if (roster_is_forgettable(discovery, i) &&
+                   roster_has_live_address(discovery, &peer->contact)) {
             roster_forget(discovery, i, NOTICE_FORGOT_REPLACED);
         }
     }

@@ -12,6 +12,7 @@ bool election_is_fitter(const struct core *core, uint8_t vip, uint8_t a, uint8_t
 bool election_has_better_container(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
 bool election_prefers(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
 bool election_wins_tie(const struct core *core, uint8_t vip, uint8_t a, uint8_t b);
+uint8_t election_failed_successor(const struct core *core, uint8_t vip);
 uint8_t election_holder(const struct core *core, uint8_t vip);
 /* Returns the holder, unless that is this node, or NODE_NONE. */
 uint8_t election_other_holder(const struct core *core, uint8_t vip);

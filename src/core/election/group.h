@@ -6,7 +6,6 @@
 /* This node's fitness to hold a group of VIPs, or a single VIP that is in no group. */
 struct group_fitness {
     bool is_pending;    /* a check has no result yet */
-    bool is_falling;    /* a check is ok, but its newest result is a failure */
     bool is_complete;   /* no link failure or fault blocks the group's other VIPs */
     bool is_healthy;    /* the VIPs' own checks pass, and `is_complete` */
     bool can_serve;     /* the node's checks pass too */

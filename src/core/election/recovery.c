@@ -295,12 +295,6 @@ static void follow_try(struct core *core, uint8_t vip)
         recovery->checks = 0;
 }
 
-static void reset(struct recovery *recovery)
-{
-    *recovery =
-        (struct recovery){.holder = NODE_NONE, .healthy_since = MONO_NEVER, .turn = MONO_NEVER};
-}
-
 bool recovery_step(struct core *core)
 {
     uint64_t checks = 0;
@@ -331,7 +325,8 @@ void recovery_reload(struct core *core, const struct core_reload *reload)
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct recovery *recovery = &core->recoveries[vip];
         if ((reload->vips & BIT(vip)) != 0 || holder_only_checks(core, vip) == 0)
-            reset(recovery);
+            *recovery = (struct recovery){
+                .holder = NODE_NONE, .healthy_since = MONO_NEVER, .turn = MONO_NEVER};
         recovery->holder = node_after_reload(reload, recovery->holder);
         recovery->failed_nodes &= ~reload->nodes;
         recovery->round.holders &= ~reload->nodes;

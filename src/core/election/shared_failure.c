@@ -69,8 +69,8 @@ bool shared_failure_defers_claim(const struct core *core, uint8_t vip,
 {
     if (group->checks.falling == 0)
         return false;
-    uint8_t holder = election_holder(core, vip);
-    if (holder == NODE_NONE || holder == core->config.self || has_substitute(core, vip, holder))
+    uint8_t holder = election_other_holder(core, vip);
+    if (holder == NODE_NONE || has_substitute(core, vip, holder))
         return true;
     return !is_local_failure(core, vip, holder) && !wins_anyway(core, vip, holder, &group->checks);
 }
@@ -94,8 +94,8 @@ static uint64_t find_obstacles(const struct core *core, uint8_t vip)
     uint8_t self = core->config.self;
     if (members_entry(core, self, vip)->ready != VIP_READY_VACANT)
         return 0;
-    uint8_t holder = election_holder(core, vip);
-    if (holder == NODE_NONE || holder == self || core->arbiters[vip].elected != holder ||
+    uint8_t holder = election_other_holder(core, vip);
+    if (holder == NODE_NONE || core->arbiters[vip].elected != holder ||
         !members_has_failed_check(core, holder) || !election_prefers(core, vip, self, holder))
         return 0;
     return group_fitness(core, vip).checks.falling;

@@ -179,11 +179,8 @@ uint8_t health_priority(const struct core *core, uint8_t vip, uint64_t failed)
     int priority = core->config.vips[vip].priority;
     if (health_swarm_is(core, vip, AVAILABILITY_PAUSED))
         return PRIORITY_MIN;
-    for (uint8_t check = 0; check < core->config.check_count; check++) {
-        const struct core_check *config = &core->config.checks[check];
-        if ((failed & BIT(check)) != 0 && applies_to(config, vip))
-            priority += config->weight;
-    }
+    EACH_BIT (check, failed & health_checks(core, vip))
+        priority += core->config.checks[check].weight;
     priority = priority < PRIORITY_MIN ? PRIORITY_MIN : priority;
     return (uint8_t)(priority > PRIORITY_MAX ? PRIORITY_MAX : priority);
 }
@@ -337,8 +334,6 @@ static struct mono first_result_deadline(const struct core *core, uint8_t check)
  * node forever. fail_open then decides. */
 void health_timer(struct core *core)
 {
-    if (!mono_reached(core->now, health_deadline(core)))
-        return;
     for (uint8_t check = 0; check < core->config.check_count; check++)
         if (core->health[check].state == CHECK_UNKNOWN &&
             mono_reached(core->now, first_result_deadline(core, check)))

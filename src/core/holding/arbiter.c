@@ -150,15 +150,6 @@ static void step_holding(struct core *core, uint8_t vip)
     }
 }
 
-/* Renews the lease while the VIP is held or being added. */
-static void renew_lease(struct core *core, uint8_t vip)
-{
-    const struct arbiter *arbiter = &core->arbiters[vip];
-    bool wanted = arbiter->state == VIP_HOLDING || arbiter->adding;
-    if (lease_is_needed(core, vip) && wanted)
-        candidate_renew(core, vip);
-}
-
 static void release_again(struct core *core, uint8_t vip)
 {
     struct arbiter *arbiter = &core->arbiters[vip];
@@ -227,7 +218,8 @@ void arbiter_step(struct core *core, uint8_t vip, bool timer)
     case VIP_STATE_COUNT:
         break;
     }
-    renew_lease(core, vip);
+    if (lease_is_needed(core, vip) && own_holds_or_adds(core, vip))
+        candidate_renew(core, vip);
     wait_elect(core, vip);
     observe_holder(core, vip);
     claim_end_fault(core, vip);

@@ -12,7 +12,6 @@
 #include "holding/arbiter.h"
 #include "holding/own.h"
 #include "holding/split_brain.h"
-#include "holding/start.h"
 #include "holding/vip.h"
 #include "holding/wait.h"
 #include "membership/macs.h"
@@ -200,9 +199,8 @@ static uint64_t address_lifetime_ns(const struct core *core, uint64_t nodes)
 /* Returns the other live claimants, except one that has recently failed to take over the VIP. */
 static uint64_t other_claimants(const struct core *core, uint8_t vip)
 {
-    const struct arbiter *arbiter = &core->arbiters[vip];
-    bool refused = arbiter->refused != NODE_NONE && mono_before(core->now, arbiter->refused_until);
-    uint64_t excluded = BIT(core->config.self) | (refused ? BIT(arbiter->refused) : 0);
+    const uint8_t failed = election_failed_successor(core, vip);
+    uint64_t excluded = BIT(core->config.self) | (failed != NODE_NONE ? BIT(failed) : 0);
     return members_receiving(core,
                              members_in_states(core, vip, IN_STATE(VIP_CLAIMING)) & ~excluded);
 }
@@ -293,8 +291,7 @@ static enum reason claim_reason(const struct core *core, uint8_t vip)
 {
     const struct arbiter *arbiter = &core->arbiters[vip];
     uint8_t holder = election_holder(core, vip);
-    if (holder == NODE_NONE && arbiter->refused != NODE_NONE &&
-        mono_before(core->now, arbiter->refused_until))
+    if (holder == NODE_NONE && election_failed_successor(core, vip) != NODE_NONE)
         return REASON_TAKEN_BACK;
     if (holder != NODE_NONE) {
         if (entry_has_contact(members_entry(core, holder, vip), CONTACT_CUT_OFF))

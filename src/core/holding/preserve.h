@@ -8,7 +8,7 @@ void preserve_init(struct core *core, uint8_t vip);
 /* Decides what happens to the connections of a VIP that is about to be released [SPEC R70]. */
 void preserve_release(struct core *core, uint8_t vip, enum reason reason);
 /* Applies a new configuration. `nodes` has a bit for each slot that was emptied or filled. */
-void preserve_reload(struct core *core, uint8_t vip, uint64_t nodes);
+void preserve_reload(struct core *core, uint8_t vip, const struct core_reload *reload);
 /* Handles a report from the connections process. */
 void preserve_handle_report(struct core *core, const struct event *event);
 /* Tells the connections process what has changed. Call at the end of a step; `changed` is true if

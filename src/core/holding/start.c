@@ -190,7 +190,7 @@ static void begin_greeting(struct core *core, uint64_t nodes)
 static void resume_sending(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
-        if (core->arbiters[vip].state != VIP_HOLDING && !core->arbiters[vip].adding)
+        if (!own_holds_or_adds(core, vip))
             begin_vip_hello(core, vip);
     start_after_outage(core);
 }

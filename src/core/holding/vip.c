@@ -11,8 +11,6 @@
 #include "common/sole.h"
 #include "core/view.h"
 #include "election/delay.h"
-#include "election/election.h"
-#include "election/group.h"
 #include "holding/own.h"
 #include "holding/preserve.h"
 #include "membership/members.h"
@@ -62,7 +60,7 @@ void vip_reload(struct core *core, const struct core_reload *reload)
             continue;
         }
         forget_nodes(&core->arbiters[vip], reload);
-        preserve_reload(core, vip, reload->nodes);
+        preserve_reload(core, vip, reload);
     }
     for (uint8_t node = 0; node < NODES_MAX; node++) {
         core->introductions[node].sent_to &= ~reload->nodes;
@@ -79,8 +77,7 @@ void vip_reload(struct core *core, const struct core_reload *reload)
 
 bool vip_is_being_freed(const struct core *core, uint8_t vip)
 {
-    struct mono freed = core->arbiters[vip].freed;
-    return freed.ns != 0 && mono_elapsed(core->now, freed) < FOREIGN_REMOVAL_NS;
+    return is_recent(core->now, core->arbiters[vip].freed, FOREIGN_REMOVAL_NS);
 }
 
 void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum reason reason)

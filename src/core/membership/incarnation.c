@@ -53,7 +53,7 @@ void incarnation_challenge(struct core *core, uint8_t node, uint8_t peer)
     struct member *member = &core->members[node];
     uint64_t spacing_ns = timing_spacing(core->config.interval_ns);
     struct mono *last = &member->challenged[peer == node ? 0 : 1];
-    if (last->ns != 0 && mono_elapsed(core->now, *last) < spacing_ns / 2)
+    if (is_recent(core->now, *last, spacing_ns / 2))
         return;
     struct message_out *out = outbox_to(core, peer);
     if (out->challenge_count == MESSAGE_CHALLENGES_MAX)
@@ -73,8 +73,7 @@ static void send_response(struct core *core, const struct challenge *challenge, 
 {
     struct member *member = &core->members[peer];
     uint64_t spacing_ns = timing_spacing(core->config.interval_ns);
-    if (!confirmed && member->responded.ns != 0 &&
-        mono_elapsed(core->now, member->responded) < spacing_ns / 2)
+    if (!confirmed && is_recent(core->now, member->responded, spacing_ns / 2))
         return;
     struct message_out *out = outbox_to(core, peer);
     if (out->response_count == MESSAGE_RESPONSES_MAX)
@@ -154,8 +153,7 @@ static void send_original_record(struct core *core, uint8_t node)
 static void handle_duplicate(struct core *core, uint64_t incarnation)
 {
     struct mono responded = core->members[core->config.self].responded;
-    bool knows = responded.ns != 0 &&
-                 mono_elapsed(core->now, responded) < timing_detection(core->config.interval_ns);
+    bool knows = is_recent(core->now, responded, timing_detection(core->config.interval_ns));
     if (!knows || incarnation > core->config.incarnation)
         (void)outbox_action(core, ACTION_DUPLICATE);
 }

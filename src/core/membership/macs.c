@@ -12,8 +12,7 @@ uint64_t macs_to_number(const uint8_t mac[static 6])
 
 void macs_to_bytes(uint64_t number, uint8_t ret[static 6])
 {
-    for (uint8_t i = 0; i < 6; i++)
-        ret[i] = (uint8_t)(number >> (40 - 8 * i));
+    bytes_put(ret, 6, number);
 }
 
 void macs_remember(uint64_t *macs, uint8_t count, uint64_t mac)

@@ -26,13 +26,9 @@ static uint32_t hash_of(const struct core_config *config)
 /* Tracks the longest lease that any voter may have promised, under any configuration. */
 static void note_lease(struct voters *voters, const struct core_config *config)
 {
-    uint64_t longest_ns = config->lease_max_ns;
-    for (uint8_t vip = 0; vip < config->vip_count; vip++) {
-        uint64_t lease_ns = config->vips[vip].lease_ns;
-        longest_ns = span_max(lease_ns, longest_ns);
-    }
-    if (longest_ns > voters->longest_lease_ns)
-        voters->longest_lease_ns = longest_ns;
+    voters->longest_lease_ns = span_max(voters->longest_lease_ns, config->lease_max_ns);
+    for (uint8_t vip = 0; vip < config->vip_count; vip++)
+        voters->longest_lease_ns = span_max(voters->longest_lease_ns, config->vips[vip].lease_ns);
 }
 
 void electorate_init(struct core *core)

@@ -16,11 +16,6 @@ bool lease_is_promised(const struct promise *promise, struct mono vote_now)
     return promise->holder != ID_NONE && mono_before(vote_now, promise->until);
 }
 
-uint64_t lease_promise_left_ns(const struct promise *promise, struct mono vote_now)
-{
-    return lease_is_promised(promise, vote_now) ? mono_elapsed(promise->until, vote_now) : 0;
-}
-
 /* Promises the vote to a claim, if possible. Each run of a daemon is a separate claimant, so that a
  * cloned machine cannot get the original's vote [SPEC R92]. */
 bool lease_promise(struct promise *promise, const struct claim *claim, struct mono vote_now)

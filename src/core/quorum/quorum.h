@@ -6,7 +6,6 @@
 
 #define LEASE_MAJORITY(voters) ((uint8_t)((voters) / 2 + 1))
 bool lease_is_promised(const struct promise *promise, struct mono vote_now);
-uint64_t lease_promise_left_ns(const struct promise *promise, struct mono vote_now);
 /* Promises the vote to the claimant, unless it is already promised to another. */
 bool lease_promise(struct promise *promise, const struct claim *claim, struct mono vote_now);
 /* Handles a release. Returns true if it ends the promise. */

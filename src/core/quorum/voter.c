@@ -70,7 +70,7 @@ static struct vote vote_for(struct core *core, uint8_t vip, uint8_t node)
     }
     if (lease_promise(promise, &claim, core->vote_now))
         return vote_of(core, vip, VOTE_GRANTED, 0);
-    vote = vote_of(core, vip, VOTE_PROMISED, lease_promise_left_ns(promise, core->vote_now));
+    vote = vote_of(core, vip, VOTE_PROMISED, mono_elapsed(promise->until, core->vote_now));
     vote.holder = promise->holder;
     return vote;
 }

@@ -211,11 +211,10 @@ MUTANTS = {
             "    shared = a = b = same;\n"
             "    bool a_first = memcmp(a, b, KEY_BYTES) < 0;")]},
     "wire: a relayed record without its age": {"lib/wire/egress.c": [(
-        "    if (put_record(packing, record, age_ns))",
-        "    age_ns = 0;\n    if (put_record(packing, record, age_ns))")]},
+        "put_record(&packing, record, message->relays[i].age_ns)",
+        "put_record(&packing, record, 0)")]},
     "wire: nothing is relayed": {"lib/wire/egress.c": [(
-        "        if (record->incarnation != 0 &&\n",
-        "        if (record->incarnation == 0 &&\n")]},
+        "is_current = record->incarnation != 0 &&", "is_current = record->incarnation == 0 &&")]},
     "VIPs stand in the same order in every file": {"core/membership/members.c": [(
         "if (member->record.vips[i].vip == core->config.vips[vip].id)",
         "if (i == vip)")]},

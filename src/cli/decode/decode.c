@@ -161,7 +161,7 @@ static const char *drop_text(enum drop drop)
 }
 
 static bool show_header(struct decoder *decoder, const struct captured *captured,
-                        struct inspect_header *ret)
+                        struct header *ret)
 {
     const enum drop drop = inspect_header(captured->bytes, captured->length, ret);
 
@@ -226,7 +226,7 @@ static bool make_keyring(struct decoder *decoder, int self)
 
 /* Verifies the MAC. Prints the reason if it is wrong or cannot be checked. */
 static bool verify_mac(struct decoder *decoder, const struct captured *captured,
-                       const struct inspect_header *header)
+                       const struct header *header)
 {
     const struct decode_text *text = &decoder->text;
     const struct conf *conf = &decoder->conf;
@@ -261,7 +261,7 @@ static bool verify_mac(struct decoder *decoder, const struct captured *captured,
 
 /* Returns true if a receiver would accept the datagram's contents [SPEC D4, D7]. */
 static bool is_well_formed(struct decoder *decoder, const struct captured *captured,
-                           const struct inspect_header *header)
+                           const struct header *header)
 {
     const struct message_in *message = &decoder->items.message;
 
@@ -278,7 +278,7 @@ static bool is_well_formed(struct decoder *decoder, const struct captured *captu
 
 static void decode_one(struct decoder *decoder, const struct captured *captured)
 {
-    struct inspect_header header;
+    struct header header;
 
     if (wire_is_beacon(captured->bytes, captured->length) && !captured->is_truncated) {
         decoder->any_bad |= !decode_beacon(

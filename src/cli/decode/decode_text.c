@@ -57,7 +57,7 @@ static struct name node_name(const struct decode_text *text, uint32_t id)
     return name;
 }
 
-void decode_text_header(const struct decode_text *text, const struct inspect_header *header)
+void decode_text_header(const struct decode_text *text, const struct header *header)
 {
     struct name cluster = number_name(header->cluster);
 
@@ -68,7 +68,7 @@ void decode_text_header(const struct decode_text *text, const struct inspect_hea
         "cluster %s, from %s to %s, incarnation %016" PRIx64 ", counter %" PRIu64 "%s, key id %02x",
         cluster.text, node_name(text, header->sender).text, node_name(text, header->receiver).text,
         header->incarnation, header->counter,
-        header->counter == WIRE_COUNTER_WILL ? " (last will)" : "", (unsigned)header->key_id);
+        header->counter == WIRE_COUNTER_WILL ? " (last will)" : "", (unsigned)header->mac.key_id);
 }
 
 static bool read_message(struct keyring_span contents, struct ipc_preserve_parcel *copy,

@@ -18,7 +18,7 @@ struct decode_text {
 /* Prints a heading such as "datagram 3: 216 bytes, 192.0.2.1 port 7112 to 192.0.2.2 port 7112". */
 void decode_text_captured(const struct decode_text *text, uint64_t number,
                           const struct captured *captured);
-void decode_text_header(const struct decode_text *text, const struct inspect_header *header);
+void decode_text_header(const struct decode_text *text, const struct header *header);
 void decode_text_parcel(const struct decode_text *text, const struct inspect_parcel *parcel);
 __attribute__((format(printf, 3, 4))) void decode_text_line(const struct decode_text *text,
                                                             const char *label, const char *format,

@@ -100,6 +100,14 @@ void datagram_mac_parts(const uint8_t *bytes, size_t length, struct keyring_span
     ret[1] = (struct keyring_span){bytes + DATAGRAM_HEADER, length - DATAGRAM_HEADER};
 }
 
+int datagram_pack_numbers(msgpack_packer *packer, const uint64_t *numbers, size_t count)
+{
+    int failed = msgpack_pack_array(packer, count);
+    for (size_t i = 0; i < count; i++)
+        failed |= msgpack_pack_uint64(packer, numbers[i]);
+    return failed;
+}
+
 void datagram_read_fixed(struct cursor *cursor, void *ret, size_t length)
 {
     const uint8_t *bytes = cursor_bytes(cursor, (struct cursor_range){length, length}, &length);

@@ -41,16 +41,6 @@ enum datagram_kind {
     DATAGRAM_BEACON,
 };
 
-struct header {
-    uint32_t cluster;
-    uint32_t sender;
-    uint32_t receiver;
-    uint64_t incarnation;
-    uint64_t counter;
-    struct keyring_mac mac;
-    bool is_parcel;
-};
-
 /* Checks length, magic and version [SPEC D2], and copies the other fields unchecked. */
 enum drop datagram_read_header(enum datagram_kind kind, const uint8_t *bytes, size_t length,
                                struct header *ret);
@@ -73,6 +63,9 @@ struct buffer {
 
 /* Returns a packer for `buffer`. Its functions return nonzero if the value does not fit. */
 msgpack_packer buffer_packer(struct buffer *buffer);
+
+/* Packs an array of numbers. Returns nonzero if it does not fit. */
+int datagram_pack_numbers(msgpack_packer *packer, const uint64_t *numbers, size_t count);
 
 /* Reads a byte string of exactly `length` bytes. Leaves `ret` unchanged if the cursor fails. */
 void datagram_read_fixed(struct cursor *cursor, void *ret, size_t length);

@@ -153,6 +153,7 @@ static void close_datagram(struct packing *packing)
     datagram_seal(datagram, keyring, packing->peer, &header);
 }
 
+/* Makes room for an item that did not fit. Retries end, because open_datagram() limits them. */
 static void next_datagram(struct packing *packing)
 {
     close_datagram(packing);
@@ -164,14 +165,6 @@ static void pack_probe(struct packing *packing, const struct message_probe *prob
 {
     next_datagram(packing);
     CHECK(item_put_probe(&packing->buffer, probe, first));
-}
-
-static void pack_challenge(struct packing *packing, const struct challenge *challenge)
-{
-    if (item_put_challenge(&packing->buffer, challenge))
-        return;
-    next_datagram(packing);
-    CHECK(item_put_challenge(&packing->buffer, challenge));
 }
 
 static void sign_own_response(const struct wire *wire, struct response *response)
@@ -191,26 +184,8 @@ static void pack_response(struct packing *packing, const struct response *respon
     struct response made = *response;
     if (made.node == keyring->node_id[keyring->self])
         sign_own_response(packing->wire, &made);
-    if (item_put_response(&packing->buffer, &made))
-        return;
-    next_datagram(packing);
-    CHECK(item_put_response(&packing->buffer, &made));
-}
-
-static void pack_grant(struct packing *packing, const struct grant *grant)
-{
-    if (item_put_grant(&packing->buffer, grant))
-        return;
-    next_datagram(packing);
-    CHECK(item_put_grant(&packing->buffer, grant));
-}
-
-static void pack_relay(struct packing *packing, const struct signed_record *record, uint64_t age_ns)
-{
-    if (put_record(packing, record, age_ns))
-        return;
-    next_datagram(packing);
-    CHECK(put_record(packing, record, age_ns));
+    while (!item_put_response(&packing->buffer, &made))
+        next_datagram(packing);
 }
 
 unsigned wire_egress(struct wire *wire, const struct core *core, uint8_t peer,
@@ -232,19 +207,21 @@ unsigned wire_egress(struct wire *wire, const struct core *core, uint8_t peer,
          first += MESSAGE_ABOUT_MAX)
         pack_probe(&packing, &message->probe, (uint8_t)first);
     for (uint8_t i = 0; i < message->challenge_count; i++)
-        pack_challenge(&packing, &message->challenges[i]);
+        while (!item_put_challenge(&packing.buffer, &message->challenges[i]))
+            next_datagram(&packing);
     for (uint8_t i = 0; i < message->response_count; i++)
         pack_response(&packing, &message->responses[i]);
-    if (message->grant.vote_count > 0)
-        pack_grant(&packing, &message->grant);
+    while (message->grant.vote_count > 0 && !item_put_grant(&packing.buffer, &message->grant))
+        next_datagram(&packing);
     for (uint8_t i = 0; i < message->relay_count; i++) {
         uint8_t node = message->relays[i].node;
         CHECK(node < wire->keyring.node_count);
         const struct signed_record *record = &wire->records[node];
-        if (record->incarnation != 0 &&
-            record->incarnation == core_member_incarnation(core, node) &&
-            record->seq == core_member_seq(core, node))
-            pack_relay(&packing, record, message->relays[i].age_ns);
+        const bool is_current = record->incarnation != 0 &&
+                                record->incarnation == core_member_incarnation(core, node) &&
+                                record->seq == core_member_seq(core, node);
+        while (is_current && !put_record(&packing, record, message->relays[i].age_ns))
+            next_datagram(&packing);
     }
     close_datagram(&packing);
     wire->sent += packing.count;

@@ -5,28 +5,10 @@
 #include "item.h"
 #include "wire/parcel.h"
 
-static enum drop read_header(const uint8_t *bytes, size_t length, struct header *ret)
+enum drop inspect_header(const uint8_t *bytes, size_t length, struct header *ret)
 {
     return datagram_read_header(wire_is_parcel(bytes, length) ? DATAGRAM_PARCEL : DATAGRAM_ITEMS,
                                 bytes, length, ret);
-}
-
-enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_header *ret)
-{
-    struct header header;
-    const enum drop drop = read_header(bytes, length, &header);
-    if (drop != DROP_NONE)
-        return drop;
-    *ret = (struct inspect_header){
-        .cluster = header.cluster,
-        .sender = header.sender,
-        .receiver = header.receiver,
-        .incarnation = header.incarnation,
-        .counter = header.counter,
-        .key_id = header.mac.key_id,
-        .is_parcel = header.is_parcel,
-    };
-    return DROP_NONE;
 }
 
 bool inspect_mac_is_good(const struct keyring *keyring, uint8_t peer, const uint8_t *bytes,
@@ -34,7 +16,7 @@ bool inspect_mac_is_good(const struct keyring *keyring, uint8_t peer, const uint
 {
     struct header header;
     struct keyring_span parts[2];
-    if (read_header(bytes, length, &header) != DROP_NONE)
+    if (inspect_header(bytes, length, &header) != DROP_NONE)
         return false;
     datagram_mac_parts(bytes, length, parts);
     return keyring_mac_is_good(keyring, peer, parts, &header.mac);

@@ -43,6 +43,14 @@ static bool end_item(struct buffer *buffer, size_t before, int failed)
     return failed == 0;
 }
 
+/* Appends an item whose elements are all numbers. */
+static bool put_numbers(struct buffer *buffer, const uint64_t *numbers, size_t count)
+{
+    size_t before = buffer->length;
+    msgpack_packer packer = buffer_packer(buffer);
+    return end_item(buffer, before, datagram_pack_numbers(&packer, numbers, count));
+}
+
 static int pack_renewal(msgpack_packer *packer, const struct renewal *renewal)
 {
     return msgpack_pack_bin_with_body(packer, (const uint8_t *)renewal, RENEWAL_BYTES);
@@ -83,24 +91,14 @@ bool item_put_probe(struct buffer *buffer, const struct message_probe *probe, ui
 
 bool item_put_reply(struct buffer *buffer, uint64_t id)
 {
-    size_t before = buffer->length;
-    msgpack_packer packer = buffer_packer(buffer);
-    int failed = msgpack_pack_array(&packer, REPLY_ELEMENTS);
-    failed |= msgpack_pack_uint8(&packer, ITEM_REPLY);
-    failed |= msgpack_pack_uint64(&packer, id);
-    return end_item(buffer, before, failed);
+    return put_numbers(buffer, (const uint64_t[]){ITEM_REPLY, id}, REPLY_ELEMENTS);
 }
 
 bool item_put_challenge(struct buffer *buffer, const struct challenge *challenge)
 {
-    size_t before = buffer->length;
-    msgpack_packer packer = buffer_packer(buffer);
-    int failed = msgpack_pack_array(&packer, CHALLENGE_ELEMENTS);
-    failed |= msgpack_pack_uint8(&packer, ITEM_CHALLENGE);
-    failed |= msgpack_pack_uint32(&packer, challenge->target);
-    failed |= msgpack_pack_uint32(&packer, challenge->challenger);
-    failed |= msgpack_pack_uint64(&packer, challenge->challenge);
-    return end_item(buffer, before, failed);
+    const uint64_t numbers[] = {ITEM_CHALLENGE, challenge->target, challenge->challenger,
+                                challenge->challenge};
+    return put_numbers(buffer, numbers, CHALLENGE_ELEMENTS);
 }
 
 bool item_put_response(struct buffer *buffer, const struct response *response)
@@ -131,11 +129,8 @@ bool item_put_grant(struct buffer *buffer, const struct grant *grant)
     failed |= msgpack_pack_array(&packer, grant->vote_count);
     for (unsigned i = 0; i < grant->vote_count; i++) {
         const struct vote *vote = &grant->votes[i];
-        failed |= msgpack_pack_array(&packer, VOTE_ELEMENTS);
-        failed |= msgpack_pack_uint32(&packer, vote->vip);
-        failed |= msgpack_pack_uint8(&packer, vote->answer);
-        failed |= msgpack_pack_uint32(&packer, vote->holder);
-        failed |= msgpack_pack_uint32(&packer, vote->rest_ms);
+        const uint64_t numbers[] = {vote->vip, vote->answer, vote->holder, vote->rest_ms};
+        failed |= datagram_pack_numbers(&packer, numbers, VOTE_ELEMENTS);
     }
     return end_item(buffer, before, failed);
 }
@@ -152,12 +147,7 @@ bool item_put_renewal(struct buffer *buffer, const struct renewal *renewal)
 
 bool item_put_pace(struct buffer *buffer, uint32_t next_ms)
 {
-    size_t before = buffer->length;
-    msgpack_packer packer = buffer_packer(buffer);
-    int failed = msgpack_pack_array(&packer, PACE_ELEMENTS);
-    failed |= msgpack_pack_uint8(&packer, ITEM_PACE);
-    failed |= msgpack_pack_uint32(&packer, next_ms);
-    return end_item(buffer, before, failed);
+    return put_numbers(buffer, (const uint64_t[]){ITEM_PACE, next_ms}, PACE_ELEMENTS);
 }
 
 void item_response_signed(const struct response *response, uint8_t ret[static ITEM_RESPONSE_SIGNED])

@@ -134,6 +134,14 @@ static unsigned count_vips(const struct record *record)
     return count;
 }
 
+/* Returns how many of `count` numbers are left without the zeros at their end. */
+static unsigned count_up_to_last_set(const uint64_t *numbers, unsigned count)
+{
+    while (count > 0 && numbers[count - 1] == 0)
+        count--;
+    return count;
+}
+
 static int encode_unheard(msgpack_packer *packer, const struct record_unheard *unheard)
 {
     int failed = msgpack_pack_array(packer, UNHEARD_ELEMENTS);
@@ -143,44 +151,19 @@ static int encode_unheard(msgpack_packer *packer, const struct record_unheard *u
     return failed;
 }
 
-/* Counts the VIP's optional elements up to the last one that is set [SPEC F4]. */
-static unsigned count_vip_optional(const struct record_vip *vip)
-{
-    if (vip->shortfall != 0)
-        return VIP_OPTIONAL;
-    if (vip->waiting_since != 0)
-        return 4;
-    if (vip->service != ID_NONE)
-        return 3;
-    return vip->assigned != ASSIGNED_UNKNOWN ? 2 : vip->preserved > 0 ? 1 : 0;
-}
-
+/* Sends the optional elements up to the last one that is set [SPEC F4]. */
 static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
 {
     uint8_t bits =
         (uint8_t)((unsigned)vip->state | (unsigned)vip->ready << READY_SHIFT |
                   (unsigned)vip->mode << MODE_SHIFT | (unsigned)vip->unhealthy << HEALTH_SHIFT |
                   (unsigned)vip->drained << DRAIN_SHIFT);
-    unsigned appended = count_vip_optional(vip);
-    int failed = msgpack_pack_array(packer, VIP_ELEMENTS + appended);
-    failed |= msgpack_pack_uint32(packer, vip->vip);
-    failed |= msgpack_pack_uint32(packer, vip->addresses);
-    failed |= msgpack_pack_uint8(packer, bits);
-    failed |= msgpack_pack_uint8(packer, vip->priority);
-    failed |= msgpack_pack_uint32(packer, vip->lease_ms);
-    failed |= msgpack_pack_uint32(packer, vip->elects);
-    failed |= msgpack_pack_uint32(packer, vip->released_to);
-    if (appended > 0)
-        failed |= msgpack_pack_uint16(packer, vip->preserved);
-    if (appended > 1)
-        failed |= msgpack_pack_uint32(packer, vip->assigned);
-    if (appended > 2)
-        failed |= msgpack_pack_uint32(packer, vip->service);
-    if (appended > 3)
-        failed |= msgpack_pack_uint32(packer, vip->waiting_since);
-    if (appended > 4)
-        failed |= msgpack_pack_uint16(packer, vip->shortfall);
-    return failed;
+    const uint64_t numbers[VIP_ELEMENTS + VIP_OPTIONAL] = {
+        vip->vip,           vip->addresses,   bits,           vip->priority, vip->lease_ms,
+        vip->elects,        vip->released_to, vip->preserved, vip->assigned, vip->service,
+        vip->waiting_since, vip->shortfall};
+    const unsigned appended = count_up_to_last_set(numbers + VIP_ELEMENTS, VIP_OPTIONAL);
+    return datagram_pack_numbers(packer, numbers, VIP_ELEMENTS + appended);
 }
 
 static int encode_swarm(msgpack_packer *packer, const struct record_swarm *swarm)
@@ -189,38 +172,21 @@ static int encode_swarm(msgpack_packer *packer, const struct record_swarm *swarm
     failed |= msgpack_pack_uint8(packer, (uint8_t)((unsigned)swarm->availability |
                                                    (unsigned)swarm->coverage << REPORT_SHIFT));
     failed |= msgpack_pack_uint32(packer, swarm->index);
-    failed |= msgpack_pack_array(packer, swarm->exception_count);
-    for (uint8_t i = 0; i < swarm->exception_count; i++)
-        failed |= msgpack_pack_uint64(packer, swarm->exceptions[i]);
-    return failed;
+    return failed | datagram_pack_numbers(packer, swarm->exceptions, swarm->exception_count);
 }
 
-/* Counts the link's optional elements up to the last one that is set [SPEC F8]. */
-static unsigned count_link_optional(const struct record_link *link)
-{
-    if (link->checks != 0)
-        return LINK_OPTIONAL;
-    if (link->other_mac != MAC_NONE)
-        return 3;
-    return link->unreached_holder != ID_NONE ? 2 : link->reached_holder != ID_NONE ? 1 : 0;
-}
-
+/* Sends the optional elements up to the last one that is set [SPEC F8]. */
 static int encode_link(msgpack_packer *packer, const struct record_link *link)
 {
-    unsigned appended = count_link_optional(link);
-    int failed = msgpack_pack_array(packer, LINK_ELEMENTS + appended);
-    failed |= msgpack_pack_uint32(packer, link->vip);
-    failed |= msgpack_pack_uint64(packer, link->own_mac);
-    failed |= msgpack_pack_uint64(packer, link->foreign_mac);
-    if (appended > 0)
-        failed |= msgpack_pack_uint32(packer, link->reached_holder);
-    if (appended > 1)
-        failed |= msgpack_pack_uint32(packer, link->unreached_holder);
-    if (appended > 2)
-        failed |= msgpack_pack_uint64(packer, link->other_mac);
-    if (appended > 3)
-        failed |= msgpack_pack_uint64(packer, link->checks);
-    return failed;
+    const uint64_t numbers[LINK_ELEMENTS + LINK_OPTIONAL] = {link->vip,
+                                                             link->own_mac,
+                                                             link->foreign_mac,
+                                                             link->reached_holder,
+                                                             link->unreached_holder,
+                                                             link->other_mac,
+                                                             link->checks};
+    const unsigned appended = count_up_to_last_set(numbers + LINK_ELEMENTS, LINK_OPTIONAL);
+    return datagram_pack_numbers(packer, numbers, LINK_ELEMENTS + appended);
 }
 
 /* Encodes one number per VIP entry, up to the last one that is set [SPEC F9]. */
@@ -229,18 +195,10 @@ static int encode_per_vip(msgpack_packer *packer, const struct record *record,
 {
     uint64_t numbers[VIPS_MAX];
     unsigned listed = 0;
-    unsigned count = 0;
-    for (uint8_t i = 0; i < record->vip_count; i++) {
-        if (record->vips[i].vip == ID_NONE)
-            continue;
-        const uint64_t number = number_of(&record->vips[i]);
-        numbers[listed++] = number;
-        count = number != 0 ? listed : count;
-    }
-    int failed = msgpack_pack_array(packer, count);
-    for (unsigned i = 0; i < count; i++)
-        failed |= msgpack_pack_uint64(packer, numbers[i]);
-    return failed;
+    for (uint8_t i = 0; i < record->vip_count; i++)
+        if (record->vips[i].vip != ID_NONE)
+            numbers[listed++] = number_of(&record->vips[i]);
+    return datagram_pack_numbers(packer, numbers, count_up_to_last_set(numbers, listed));
 }
 
 bool record_encode(const struct record *record, struct buffer *buffer)
@@ -309,7 +267,7 @@ static void decode_unheard(struct cursor *cursor, struct record_unheard *ret)
 static void decode_vip(struct cursor *cursor, struct record_vip *ret)
 {
     uint32_t elements = cursor_array(cursor, (struct cursor_range){VIP_ELEMENTS, ELEMENTS_LIMIT});
-    ret->vip = (uint32_t)cursor_uint(cursor, nonzero_id);
+    *ret = (struct record_vip){.vip = (uint32_t)cursor_uint(cursor, nonzero_id)};
     ret->addresses = (uint32_t)cursor_uint(cursor, any_u32);
     unsigned bits = (unsigned)cursor_uint(cursor, (struct cursor_range){0, STATE_BYTE_MAX});
     ret->state = (uint8_t)(bits & STATE_MASK);
@@ -321,18 +279,12 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     ret->lease_ms = (uint32_t)cursor_uint(cursor, (struct cursor_range){0, RECORD_LEASE_MS_MAX});
     ret->elects = (uint32_t)cursor_uint(cursor, any_id);
     ret->released_to = (uint32_t)cursor_uint(cursor, any_id);
-    ret->take = 0;
-    ret->contact = (struct record_contact){0};
-    ret->delay = (struct record_delay){0};
-    ret->preserved = 0;
     if (elements > VIP_ELEMENTS)
         ret->preserved = (uint16_t)cursor_uint(cursor, (struct cursor_range){0, UINT16_MAX});
-    ret->assigned = ASSIGNED_UNKNOWN;
     if (elements > VIP_ELEMENTS + 1)
         ret->assigned = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, ASSIGNED_COUNT - 1});
     ret->service = elements > VIP_ELEMENTS + 2 ? (uint32_t)cursor_uint(cursor, any_id) : ID_NONE;
     ret->waiting_since = elements > VIP_ELEMENTS + 3 ? (uint32_t)cursor_uint(cursor, any_u32) : 0;
-    ret->shortfall = 0;
     if (elements > VIP_ELEMENTS + 4)
         ret->shortfall = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, UINT8_MAX});
     if (ret->state >= VIP_STATE_COUNT || ret->ready >= VIP_READY_COUNT)

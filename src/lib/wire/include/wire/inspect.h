@@ -7,17 +7,6 @@
 
 #include "wire/wire.h"
 
-/* The header, without the MAC [SPEC D1]. */
-struct inspect_header {
-    uint32_t cluster;
-    uint32_t sender;
-    uint32_t receiver;
-    uint64_t incarnation;
-    uint64_t counter;
-    uint8_t key_id;
-    bool is_parcel; /* a parcel has opaque contents instead of items [SPEC C1] */
-};
-
 struct inspect_parcel {
     uint64_t receiver_incarnation;
     struct keyring_span contents; /* points into the datagram */
@@ -30,7 +19,7 @@ struct inspect_items {
 };
 
 /* Checks length, magic and version [SPEC D2]. `ret` is valid only after DROP_NONE. */
-enum drop inspect_header(const uint8_t *bytes, size_t length, struct inspect_header *ret);
+enum drop inspect_header(const uint8_t *bytes, size_t length, struct header *ret);
 
 /* The following functions require a valid header. */
 

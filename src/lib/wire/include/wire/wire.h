@@ -142,6 +142,17 @@ struct datagram {
     uint8_t bytes[DATAGRAM_MAX];
 };
 
+/* The header of a datagram [SPEC D1]. */
+struct header {
+    uint32_t cluster;
+    uint32_t sender;
+    uint32_t receiver;
+    uint64_t incarnation;
+    uint64_t counter;
+    struct keyring_mac mac;
+    bool is_parcel; /* a parcel has opaque contents instead of items [SPEC C1] */
+};
+
 /* The worst case: one datagram for this node's record and the reply, one for every eight probed
  * nodes (the last also takes the challenges and their responses), and one per relayed record. */
 #define EGRESS_DATAGRAMS_MAX (1 + NODES_MAX / MESSAGE_ABOUT_MAX + NODES_MAX)

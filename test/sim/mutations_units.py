@@ -328,8 +328,7 @@ UNITS = QUORUM_UNITS | {
     },
     "conf_change": {
         "voters go in any number with the last VIP in mode quorum": {"lib/conf/model/change.c": [(
-            "    if (first_quorum_vip(reload->before) == NULL && first_quorum_vip(after) == NULL)",
-            "    if (first_quorum_vip(after) == NULL)")]},
+            "if (conf_find_quorum_vip(reload->before) == NULL && ", "if (")]},
         "an address leaves mode quorum under another name": {"lib/conf/model/change.c": [(
             "(now->mode != CONF_QUORUM && was->mode != CONF_QUORUM)",
             "now->mode != CONF_QUORUM")]},

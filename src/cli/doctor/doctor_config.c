@@ -154,9 +154,8 @@ static size_t local_addresses(const struct host *host, struct conf_address list[
 
     for (size_t i = 0; i < host->address_count && count < LOCAL_MAX; i++) {
         const struct conf_address *address = &host->addresses[i].address;
-        const bool is_loopback = address->family == AF_INET && address->bytes[0] == 127;
 
-        if (!is_loopback && host->addresses[i].ifindex != 1)
+        if (!conf_address_is_loopback(address) && host->addresses[i].ifindex != KERNEL_LOOPBACK)
             list[count++] = *address;
     }
     return count;

@@ -10,9 +10,7 @@
 #include "conf/pause.h"
 #include "servers/running.h"
 
-#include <netinet/in.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/param.h>
 
 #define NTP_PORT 123
@@ -27,13 +25,6 @@ struct sockets {
     bool has_external;
 };
 
-static bool is_loopback(const struct conf_address *address)
-{
-    if (address->family == AF_INET)
-        return address->bytes[0] == IN_LOOPBACKNET;
-    return memcmp(address->bytes, &in6addr_loopback, sizeof(in6addr_loopback)) == 0;
-}
-
 static void note_socket(void *arg, const struct udp_socket *socket)
 {
     const struct conf_address wildcard = {.family = socket->address.family};
@@ -41,7 +32,7 @@ static void note_socket(void *arg, const struct udp_socket *socket)
 
     if (socket->port != NTP_PORT || conf_address_equal(&socket->address, &wildcard))
         return;
-    if (is_loopback(&socket->address))
+    if (conf_address_is_loopback(&socket->address))
         sockets->has_loopback = true;
     else
         sockets->has_external = true;

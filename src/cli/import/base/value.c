@@ -106,12 +106,6 @@ int64_t value_ms(struct arena *arena, const char *text, int64_t otherwise)
     return number_leading(plain, 10) * 1000 + ms;
 }
 
-static bool is_loopback(const struct conf_address *ip)
-{
-    return ip->family == AF_INET ? ip->bytes[0] == 127
-                                 : memcmp(ip->bytes, &in6addr_loopback, sizeof(ip->bytes)) == 0;
-}
-
 const char *value_duration(struct arena *arena, int64_t ms)
 {
     return ms % 1000 == 0 ? arena_format(arena, "%" PRId64 "s", ms / 1000)
@@ -133,7 +127,7 @@ bool value_address(struct arena *arena, const char *text, struct value_address *
 
     *ret = (struct value_address){0};
     if (!value_parse_ip(plain, length, &ret->ip) || conf_address_special_kind(&ret->ip) != NULL ||
-        is_loopback(&ret->ip))
+        conf_address_is_loopback(&ret->ip))
         return false;
     (void)conf_address_text(&ret->ip, false, ret->text);
     const int prefix = plain[length] == '/' ? value_number(arena, plain + length + 1, 0) : 0;

@@ -144,6 +144,13 @@ const char *conf_address_special_kind(const struct conf_address *address)
     return memcmp(bytes, mapped, sizeof(mapped)) == 0 ? "an IPv4-mapped IPv6 address" : NULL;
 }
 
+bool conf_address_is_loopback(const struct conf_address *address)
+{
+    if (address->family == AF_INET)
+        return address->bytes[0] == IN_LOOPBACKNET;
+    return memcmp(address->bytes, &in6addr_loopback, sizeof(in6addr_loopback)) == 0;
+}
+
 bool conf_address_is_link_local_v6(const struct conf_address *address)
 {
     return address->family == AF_INET6 && address->bytes[0] == 0xfe &&

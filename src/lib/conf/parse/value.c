@@ -228,12 +228,9 @@ int conf_value_node_address(const struct conf_place *place, const char *text,
 int conf_value_vip_address(const struct conf_place *place, const char *text,
                            struct conf_address *ret)
 {
-    static const uint8_t loopback_v6[16] = {[15] = 1};
     if (address_parse(place, text, ret) < 0)
         return -1;
-    bool is_loopback =
-        ret->family == AF_INET ? ret->bytes[0] == 127 : memcmp(ret->bytes, loopback_v6, 16) == 0;
-    if (is_loopback)
+    if (conf_address_is_loopback(ret))
         return conf_fail(place, "%.64s is a loopback address; use another unicast address", text);
     if (conf_address_is_non_host(ret, ret->prefix))
         return conf_fail(

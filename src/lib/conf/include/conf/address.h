@@ -62,6 +62,8 @@ bool conf_has_vip_address(const struct conf *conf, const struct conf_address *ad
 /* Returns NULL for a unicast address, and otherwise a phrase such as "a multicast address". */
 const char *conf_address_special_kind(const struct conf_address *address);
 
+bool conf_address_is_loopback(const struct conf_address *address);
+
 /* Returns true for fe80::/10, where the same address may be a different host on each link. */
 bool conf_address_is_link_local_v6(const struct conf_address *address);
 

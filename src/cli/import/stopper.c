@@ -330,8 +330,7 @@ static bool accept_check(const struct conf *conf, const struct conf_check *check
     struct finding finding = {.is_failure_enough = is_weight_enough(conf, check, leads)};
     const char *words[CONF_ARGUMENTS_MAX + 1] = {NULL};
 
-    for (unsigned i = 0; i < check->target.count; i++)
-        words[i] = conf_word(conf, &check->target, i);
+    (void)conf_arguments(conf, &check->target, words);
     const char *code = find_inline_code(words);
 
     if (code == NULL)

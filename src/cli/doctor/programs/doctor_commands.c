@@ -168,9 +168,7 @@ static void say_command(const struct report *report, const char *subject,
 {
     const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
 
-    for (unsigned i = 0; i < command->count && i < CONF_ARGUMENTS_MAX; i++)
-        arguments[i] = conf_word(&report->doctor->conf, command, i);
-    if (arguments[0] != NULL && arguments[0][0] == '/')
+    if (conf_arguments(&report->doctor->conf, command, arguments) > 0 && arguments[0][0] == '/')
         say_program(report, subject, arguments, user);
 }
 

@@ -53,9 +53,6 @@ int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **r
 /* Kills the program and its descendants without waiting. `ended` is not called. Accepts NULL. */
 void spawn_kill(struct spawn *spawn);
 
-/* Copies up to CONF_ARGUMENTS_MAX words of a configured command to `ret`. Returns their number. */
-unsigned spawn_arguments(const struct conf *conf, const struct conf_words *words, const char **ret);
-
 /* Appended to the failure of a program that should have run as another user. */
 #define DELEGATE_HINT " (ran without privileges: vipgossip-scripts.socket is not enabled)"
 

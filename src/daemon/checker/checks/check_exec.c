@@ -101,7 +101,7 @@ static void diagnose_exit(struct task *task, int code, const char *line)
 
     state->exit_code = code;
     ipc_text_set(state->line, sizeof(state->line), line);
-    (void)spawn_arguments(task->conf, &task->check->target, run.arguments);
+    (void)conf_arguments(task->conf, &task->check->target, run.arguments);
     if (state->is_ping_ruled_out || is_delegated(task) || task->is_overdue ||
         task_spawn(task, &plan) < 0)
         report_exit(task, false);
@@ -158,7 +158,7 @@ static void start(struct task *task)
             SPAWN_LINGERING_MAX);
         return;
     }
-    (void)spawn_arguments(task->conf, &task->check->target, request.arguments);
+    (void)conf_arguments(task->conf, &task->check->target, request.arguments);
     delegate_prepare(&request, &plan);
     (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", task->node);
     (void)snprintf(check, sizeof(check), "VIPGOSSIP_CHECK=%s", task->check->name);

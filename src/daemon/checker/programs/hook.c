@@ -332,7 +332,7 @@ static int start_hook(struct hook *hook, const struct ipc_hook_call *call)
     struct spawn_plan plan = {
         .arguments = arguments, .environment = environment.list, .input = input};
 
-    (void)spawn_arguments(hook->conf, &hook->conf->hook, arguments);
+    (void)conf_arguments(hook->conf, &hook->conf->hook, arguments);
     make_environment(hook, call, &environment);
     const int error = input != NULL ? start_program(hook, &plan) : -ENOMEM;
 
@@ -386,7 +386,7 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
     struct environment environment;
     char priority[sizeof("255")];
     struct spawn_plan plan = {0};
-    const unsigned count = spawn_arguments(hook->conf, &notify->exec, request.arguments);
+    const unsigned count = conf_arguments(hook->conf, &notify->exec, request.arguments);
     int error = prepare_notify(hook, &request, call);
 
     if (error != 0)

@@ -164,6 +164,15 @@ const char *conf_word(const struct conf *conf, const struct conf_words *words, u
     return conf->words + at;
 }
 
+unsigned conf_arguments(const struct conf *conf, const struct conf_words *words, const char **ret)
+{
+    unsigned count = 0;
+
+    for (; count < words->count && count < CONF_ARGUMENTS_MAX; count++)
+        ret[count] = conf_word(conf, words, count);
+    return count;
+}
+
 /* Parses a port from 1 to 65535 without leading zeros. Returns 0 if it is invalid. */
 static uint16_t port_of(const char *text)
 {

@@ -8,6 +8,9 @@
 const char *conf_word(const struct conf *conf, const struct conf_words *words, unsigned index);
 
 #define CONF_HOST_MAX 253
+/* Copies up to CONF_ARGUMENTS_MAX words of a command to `ret`. Returns their number. */
+unsigned conf_arguments(const struct conf *conf, const struct conf_words *words, const char **ret);
+
 /* Splits "host:port" or "[IPv6]:port". Returns false, and writes nothing, for any other text. */
 bool conf_split_host_port(const char *text, char ret_host[static CONF_HOST_MAX + 1],
                           uint16_t *ret_port);

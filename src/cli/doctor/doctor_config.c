@@ -148,29 +148,27 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
 
 #define LOCAL_MAX 64 /* maximum number of host addresses listed */
 
-static size_t local_addresses(const struct host *host, struct conf_address list[static LOCAL_MAX])
+/* Lists the addresses of this host, other than those of lo. */
+static void list_host_addresses(const struct doctor *doctor, char ret[static LIST_BYTES])
 {
+    struct conf_address addresses[LOCAL_MAX] = {{0}};
     size_t count = 0;
 
-    for (size_t i = 0; i < host->address_count && count < LOCAL_MAX; i++) {
-        const struct conf_address *address = &host->addresses[i].address;
-
-        if (!conf_address_is_loopback(address) && host->addresses[i].ifindex != KERNEL_LOOPBACK)
-            list[count++] = *address;
-    }
-    return count;
+    EACH_HOST_ADDRESS (own, doctor)
+        if (count < LOCAL_MAX && !conf_address_is_loopback(&own->address) &&
+            own->ifindex != KERNEL_LOOPBACK)
+            addresses[count++] = own->address;
+    local_list_addresses(addresses, count, ret, LIST_BYTES);
 }
 
 static void say_unknown_node(const struct doctor *doctor, struct doctor_line *line)
 {
-    struct conf_address addresses[LOCAL_MAX] = {{0}};
     char configured[LIST_BYTES];
     char here[LIST_BYTES];
-    const size_t count = local_addresses(&doctor->host, addresses);
     const int matches = __builtin_popcountll(host_find_nodes(&doctor->host, &doctor->conf));
 
     local_list_nodes(&doctor->conf, configured, sizeof(configured));
-    local_list_addresses(addresses, count, here, sizeof(here));
+    list_host_addresses(doctor, here);
     if (doctor->conf.self_name[0] != '\0')
         doctor_say(line, DOCTOR_FAIL, "\"%s\" is not a configured node", doctor->conf.self_name);
     else

@@ -46,9 +46,9 @@ static const struct kernel_link *find_master(const struct host *host,
     return master != NULL && kernel_is_switch(master->kind) ? master : NULL;
 }
 
-/* Writes " && ip route replace default via 10.0.0.254 dev br0" if the default route uses `link`. */
-static void write_route_command(const struct kernel_link *link, const char *to,
-                                char text[static 128])
+/* Returns " && ip route replace default via 10.0.0.254 dev br0" if the default route uses `link`,
+ * or else "". */
+static struct advice_text format_route_command(const struct kernel_link *link, const char *to)
 {
     struct conf_address gateway = {0};
     struct netlink netlink;
@@ -56,10 +56,10 @@ static void write_route_command(const struct kernel_link *link, const char *to,
     if (netlink_open(&netlink, NETLINK_ROUTE) == 0)
         gateway = host_find_gateway(&netlink, AF_INET, link->ifindex);
     netlink_close(&netlink);
-    text[0] = '\0';
-    if (gateway.family != 0)
-        (void)snprintf(text, 128, " && ip route replace default via %s dev %s",
-                       CONF_ADDRESS_STRING(&gateway), to);
+    if (gateway.family == 0)
+        return (struct advice_text){""};
+    return advice_format(" && ip route replace default via %s dev %s",
+                         CONF_ADDRESS_STRING(&gateway), to);
 }
 
 /* Returns whether the address must move to the bridge. Of the IPv6 addresses, only the node's own
@@ -93,14 +93,12 @@ static void say_port(const struct doctor *doctor, const struct kernel_link *link
                      const struct kernel_link *master, struct doctor_line *line)
 {
     char moves[320];
-    char route[128];
     char setting[2 * sizeof(struct advice_text) + 16] = "";
     bool is_named = false;
 
     doctor_say(line, DOCTOR_FAIL, "%s is a port of %s, so addresses on it are unreachable",
                link->name, master->name);
     write_move_commands(doctor, link, master, moves, sizeof(moves));
-    write_route_command(link, master->name, route);
     EACH_CONF_VIP (vip, doctor)
         is_named = is_named || strcmp(vip->interface, link->name) == 0;
     if (is_named || moves[0] == '\0')
@@ -113,7 +111,8 @@ static void say_port(const struct doctor *doctor, const struct kernel_link *link
         doctor_remedy(
             line,
             "Run 'ip link set %s up%s%s', and make that permanent in the network configuration%s%s",
-            master->name, moves, route, is_named ? "; also set " : "", setting);
+            master->name, moves, format_route_command(link, master->name).text,
+            is_named ? "; also set " : "", setting);
 }
 
 static void check_link(const struct doctor *doctor, const char *name, struct doctor_line *line)
@@ -386,7 +385,6 @@ static bool check_networkd(const struct doctor *doctor, const struct kernel_link
                    link->name);
         return true;
     }
-    const char *name = strrchr(file, '/') != NULL ? strrchr(file, '/') + 1 : file;
     doctor_say(line, DOCTOR_WARN,
                "systemd-networkd manages %s, and 'networkctl reconfigure' briefly removes the VIPs",
                link->name);
@@ -394,7 +392,7 @@ static bool check_networkd(const struct doctor *doctor, const struct kernel_link
         line,
         "Add '[Network]' and 'KeepConfiguration=yes' to /etc/systemd/network/%s.d/vipgossip.conf, "
         "then run 'networkctl reload' (this also keeps expired DHCP addresses)",
-        name);
+        basename(file));
     return true;
 }
 

@@ -280,11 +280,12 @@ static void note_first_on_port(void *arg, const struct udp_socket *socket)
 }
 
 /* Returns the inode of the first UDP socket on the configured port, or 0. */
-static unsigned long find_port(const struct doctor *doctor, uint8_t family)
+static unsigned long find_port(const struct doctor *doctor)
 {
     struct udp_socket wanted = {.port = doctor->conf.port};
 
-    (void)running_each_socket(doctor->root, family, note_first_on_port, &wanted);
+    (void)running_each_socket(doctor->root, AF_INET, note_first_on_port, &wanted);
+    (void)running_each_socket(doctor->root, AF_INET6, note_first_on_port, &wanted);
     return wanted.inode;
 }
 
@@ -340,12 +341,10 @@ static void judge_wrong_ports(const struct doctor *doctor, struct doctor_line *l
 void doctor_port(const struct doctor *doctor, struct doctor_line *line)
 {
     const unsigned port = doctor->conf.port;
-    unsigned long inode = find_port(doctor, AF_INET);
+    const unsigned long inode = find_port(doctor);
     char name[16] = "";
 
     judge_wrong_ports(doctor, line);
-    if (inode == 0)
-        inode = find_port(doctor, AF_INET6);
     if (inode == 0 && (!doctor->status->is_known || doctor->status->waits_for != NULL)) {
         doctor_say(line, DOCTOR_OK, "UDP port %u is free", port);
         return;

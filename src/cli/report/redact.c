@@ -409,8 +409,7 @@ static size_t quoting_length(const char *error)
 
 char *redact_errors(const char *text, const char *path)
 {
-    const char *slash = strrchr(path, '/');
-    const char *name = slash != NULL ? slash + 1 : path;
+    const char *name = basename(path);
     char *ret = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&ret, &size);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* `vipgossip forget NODE`: removes a dead node from an open cluster. */
-#include "admin/command.h"
 #include "common/name.h"
 #include "conf/conf.h"
 #include "ipc/control.h"
 #include "shared/query.h"
+#include "shared/subcommands.h"
 #include "status/snapshot.h"
 
 #define TIMEOUT_MS 10000

@@ -4,9 +4,9 @@
  * random bytes in base64, and serves as a cluster key or as the Ed25519 seed of a node's own key
  * [RFC 8032 5.1.5].
  */
-#include "admin/command.h"
 #include "conf/key.h"
 #include "shared/file_mode.h"
+#include "shared/subcommands.h"
 #include "text/buffer.h"
 
 #include <assert.h>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* `vipgossip message`: makes the daemon test its webhook and its hook, and prints the results. */
-#include "admin/command.h"
 #include "ipc/control.h"
 #include "shared/json_field.h"
 #include "shared/query.h"
+#include "shared/subcommands.h"
 
 /* Added to the timeouts, for earlier calls and messages in the queue. */
 #define QUEUE_WAIT_MS 20000

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* `vipgossip reload`: makes the daemon reread its configuration and keys. */
-#include "admin/command.h"
 #include "ipc/control.h"
 #include "shared/json_field.h"
 #include "shared/query.h"
+#include "shared/subcommands.h"
 #include "status/snapshot.h"
 
 #include <stdbool.h>

@@ -18,9 +18,9 @@
 #include "conf/environment.h"
 #include "conf/key.h"
 #include "conf/members.h"
-#include "decode/command.h"
 #include "decode_text.h"
 #include "shared/output.h"
+#include "shared/subcommands.h"
 #include "wire/beacon.h"
 
 static void show_contact(const struct decode_text *text, const char *label, struct conf *conf,

@@ -5,7 +5,6 @@
 
 #include "text/buffer.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #define CHAIN_MAX 16 /* a longer chain of waiting units is not followed */

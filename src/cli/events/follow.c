@@ -5,11 +5,11 @@
  * events, so the program learns the current state at startup and after any interruption.
  */
 #include "common/clock.h"
-#include "events/command.h"
 #include "ipc/control.h"
 #include "launch/launch.h"
 #include "shared/client.h"
 #include "shared/json_field.h"
+#include "shared/subcommands.h"
 #include "status/snapshot.h"
 #include "text/buffer.h"
 

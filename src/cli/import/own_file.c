@@ -6,7 +6,6 @@
 #include "own_file.h"
 
 #include "base/default_file.h"
-#include "base/value.h"
 
 #include "shared/invocation.h"
 

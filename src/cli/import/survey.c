@@ -7,8 +7,6 @@
 
 #include "common/span.h"
 
-#include <string.h>
-
 /* Returns true if one of the members is a VIP of ours, or may be one. */
 static bool add_members(struct survey *survey, const struct member *members,
                         const struct conf *conf)

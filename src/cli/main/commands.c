@@ -2,22 +2,15 @@
 /* The tables of subcommands and options, and the help that is printed from them. */
 #include "commands.h"
 
-#include "admin/command.h"
 #include "conf/conf.h"
-#include "decode/command.h"
 #include "doctor/command.h"
-#include "events/command.h"
 #include "events/since.h"
 #include "import/command.h"
 #include "ipc/control.h"
 #include "launch/launch.h"
 #include "metrics/metrics.h"
-#include "migrate/command.h"
-#include "report/command.h"
-#include "rotate/command.h"
-#include "scripts/command.h"
+#include "shared/subcommands.h"
 #include "shared/table.h"
-#include "status/command.h"
 
 #include <errno.h>
 #include <string.h>

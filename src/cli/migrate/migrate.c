@@ -27,7 +27,7 @@
  *   presence    whether any host has one of the VIPs
  *   ties        dependencies between keepalived's unit and other units
  */
-#include "migrate/command.h"
+#include "shared/subcommands.h"
 
 #include "boot_order.h"
 #include "keepalived.h"

@@ -6,12 +6,10 @@
 #include "common/clock.h"
 #include "conf/conf.h"
 #include "doctor/command.h"
-#include "events/command.h"
 #include "redact.h"
-#include "report/command.h"
 #include "shared/duration.h"
 #include "shared/file_mode.h"
-#include "status/command.h"
+#include "shared/subcommands.h"
 #include "status/peer.h"
 #include "text/textfile.h"
 

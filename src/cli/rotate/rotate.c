@@ -4,11 +4,10 @@
  * the new contents of the key file, checks that the peers are ready, replaces the file and reloads
  * the daemon.
  */
-#include "rotate/command.h"
+#include "shared/subcommands.h"
 
 #include "keyfile.h"
 
-#include "admin/command.h"
 #include "common/array.h"
 #include "doctor/command.h"
 #include "ipc/control.h"

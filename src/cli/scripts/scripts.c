@@ -4,7 +4,7 @@
  * unprivileged daemon (script/script.h). It runs as root and trusts only the configuration file: a
  * request chooses among the commands there, and passes no descriptor, input or search path.
  */
-#include "scripts/command.h"
+#include "shared/subcommands.h"
 
 #include "launch/launch.h"
 #include "script/executed.h"

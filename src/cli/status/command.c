@@ -27,13 +27,13 @@
  *   pool                 the addresses of pools
  *   snapshot             fetches and parses the daemon's status; lookups in it
  */
-#include "status/command.h"
 #include "base/strays.h"
 #include "common/array.h"
 #include "perfdata.h"
 #include "problems/problems_view.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
+#include "shared/subcommands.h"
 #include "shared/table.h"
 #include "status/advice.h"
 #include "status/pool.h"

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: MIT
 #include "base/input.h"
-#include "base/value.h"
 
 #include "conf/character.h"
 #include "conf/key.h"

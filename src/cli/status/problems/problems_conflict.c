@@ -6,7 +6,7 @@
  * The other host may be a node whose heartbeats are lost, or the rightful owner of the address. So
  * no remedy here advises removing an address unconditionally.
  */
-#include "problems/problems_conflict.h"
+#include "problems/rules.h"
 
 #include "base/pauses.h"
 #include "base/strays.h"

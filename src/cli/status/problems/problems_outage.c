@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The remedies for a VIP that is down, and the verdicts that no other rule explains. */
-#include "problems/problems_outage.h"
+#include "problems/rules.h"
 
 #include "ipc/checker.h"
 #include "script/script.h"

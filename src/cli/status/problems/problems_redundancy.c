@@ -3,9 +3,8 @@
  * Checks that the cluster has enough nodes for the next failover, and that a node of an open
  * cluster can find the others. These rules report only what no other rule has explained.
  */
-#include "problems/problems_redundancy.h"
+#include "problems/rules.h"
 
-#include "problems/problems_outage.h"
 #include "shared/duration.h"
 #include "status/peer.h"
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-#include "problems/problems_weight.h"
+/* The remedy for a failed check that has a weight, and may thus move no VIP. */
+#include "problems/rules.h"
 
 #include "status/peer.h"
 

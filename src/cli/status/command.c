@@ -127,21 +127,14 @@ static void print_holder(const struct snapshot_vip *vip, FILE *line)
                   duration_from_ms(vip->since_ms).text);
 }
 
-static size_t count_held(const struct snapshot *facts)
-{
-    size_t ret = 0;
-
-    EACH_VIP (vip, facts)
-        ret += vip->holder != NULL;
-    return ret;
-}
-
 static void print_holders(const struct snapshot *facts, FILE *line)
 {
     const size_t count = snapshot_count_vips(facts);
     const char *separator = "";
-    const size_t held = count_held(facts);
+    size_t held = 0;
 
+    EACH_VIP (vip, facts)
+        held += vip->holder != NULL;
     if (facts->starting && held == 0) {
         (void)fprintf(line, "%s waits for its peers before it claims a VIP",
                       snapshot_own_name(facts));
@@ -253,7 +246,6 @@ static void print_vips(const struct snapshot *facts, const struct style *style)
 {
     static const char *const headings[] = {"VIP", "ADDRESSES", PLACEMENT_HEADINGS};
     struct table table;
-    size_t rows = 0;
 
     table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_VIP (vip, facts) {
@@ -262,9 +254,8 @@ static void print_vips(const struct snapshot *facts, const struct style *style)
         table_add(&table, COLOUR_NONE, "%s", vip->name);
         add_addresses(&table, &vip->addresses);
         add_placement(&table, vip);
-        rows++;
     }
-    if (rows > 0) {
+    if (table.count > table.columns) {
         print_table(&table, optional_of_vips, style);
         (void)fputc('\n', style->out);
     }
@@ -277,7 +268,6 @@ static void print_pools(const struct snapshot *facts, const struct style *style)
     static const char *const headings[] = {"ADDRESS", "SERVICE", "PORTS", PLACEMENT_HEADINGS};
     struct pool_text ranges = pool_free_ranges(facts);
     struct table table;
-    size_t rows = 0;
 
     table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_VIP (vip, facts) {
@@ -287,13 +277,13 @@ static void print_pools(const struct snapshot *facts, const struct style *style)
         table_add(&table, COLOUR_NONE, "%s", snapshot_text_or(vip->pool_service, "-"));
         table_add(&table, COLOUR_NONE, "%s", vip->ports.count > 0 ? pool_ports(vip).text : "-");
         add_placement(&table, vip);
-        rows++;
     }
-    if (rows > 0)
+    const bool has_rows = table.count > table.columns;
+    if (has_rows)
         print_table(&table, optional_of_vips, style);
     table_deinit(&table);
     pool_print_egress(facts, style->out);
-    if (rows > 0 || ranges.text[0] != '\0') {
+    if (has_rows || ranges.text[0] != '\0') {
         wrap_print(style->out, "Free addresses: %s", ranges.text[0] != '\0' ? ranges.text : "none");
         (void)fputc('\n', style->out);
     }
@@ -457,8 +447,7 @@ static void print_problems(const struct style *style, enum status status, const 
 
     json_array_foreach(list, i, problem)
     {
-
-        if (json_is_true(json_object_get(problem, "folded")))
+        if (json_field_is_true(problem, "folded"))
             continue;
         print_headline(style, status, json_field_text_or(problem, "text", "?"));
         wrap_print(style->out, "  Fix: %s", json_field_text_or(problem, "remedy", "?"));

@@ -173,53 +173,39 @@ struct advice_text advice_delete_address(const struct conf_address *address, con
     return advice_format("ip addr del %s dev %s", CONF_NETWORK_STRING(address), interface);
 }
 
-/* One step, as it is worded for each kind of deployment. */
-struct wording {
-    const char *with_unit;
-    const char *without_unit;
-    const char *in_container;
-};
-
-static struct advice_text advise_on_node(const struct snapshot *facts, struct wording wording,
-                                         const char *node)
+/* Advises one step, in the wording that fits the deployment. */
+static struct advice_text advise_on_node(const struct snapshot *facts, const char *node,
+                                         const char *with_unit, const char *without_unit,
+                                         const char *in_container)
 {
-    const char *on_host = facts->lacks_units ? wording.without_unit : wording.with_unit;
+    const char *on_host = facts->lacks_units ? without_unit : with_unit;
 
-    return advice_format("%s on %s", facts->container ? wording.in_container : on_host, node);
+    return advice_format("%s on %s", facts->container ? in_container : on_host, node);
 }
 
 struct advice_text advice_restart(const struct snapshot *facts, const char *node)
 {
-    static const struct wording wording = {"run 'systemctl restart vipgossipd'",
-                                           "restart vipgossipd", "restart the vipgossip container"};
-
-    return advise_on_node(facts, wording, node);
+    return advise_on_node(facts, node, "run 'systemctl restart vipgossipd'", "restart vipgossipd",
+                          "restart the vipgossip container");
 }
 
 struct advice_text advice_start(const struct snapshot *facts, const char *node)
 {
-    static const struct wording wording = {"run 'systemctl start vipgossipd'", "start vipgossipd",
-                                           "start the vipgossip container"};
-
-    return advise_on_node(facts, wording, node);
+    return advise_on_node(facts, node, "run 'systemctl start vipgossipd'", "start vipgossipd",
+                          "start the vipgossip container");
 }
 
 struct advice_text advice_disable(const struct snapshot *facts, const char *node)
 {
-    static const struct wording wording = {"run 'systemctl disable --now vipgossipd'",
-                                           "stop and disable vipgossipd",
-                                           "remove the vipgossip container"};
-
-    return advise_on_node(facts, wording, node);
+    return advise_on_node(facts, node, "run 'systemctl disable --now vipgossipd'",
+                          "stop and disable vipgossipd", "remove the vipgossip container");
 }
 
 struct advice_text advice_log(const struct snapshot *facts, const char *node)
 {
-    static const struct wording wording = {
-        "read 'journalctl -u vipgossipd'", "read the log of vipgossipd",
-        "read the container's log (docker logs, or docker service logs)"};
-
-    return advise_on_node(facts, wording, node);
+    return advise_on_node(facts, node, "read 'journalctl -u vipgossipd'",
+                          "read the log of vipgossipd",
+                          "read the container's log (docker logs, or docker service logs)");
 }
 
 /* The status does not list the units, because the engine is not given their names. */

@@ -255,29 +255,25 @@ const struct snapshot_node *problems_duplicate_node(const struct view *view)
     return NULL;
 }
 
-/* Returns the MAC address of the duplicate node if it was seen using a VIP, or NULL. */
-static const char *duplicate_mac(const struct view *view)
+/* Names the duplicate by its MAC address, if it was seen using a VIP. */
+static struct advice_text name_duplicate(const struct view *view)
 {
     EACH_VIP (vip, view->facts)
         if (vip->conflict.is_known)
-            return vip->conflict.mac;
-    return NULL;
+            return advice_format("the host with MAC address %s", vip->conflict.mac);
+    return (struct advice_text){"one of them"};
 }
 
 void problems_find_duplicate(const struct view *view)
 {
     const struct snapshot_node *node = problems_duplicate_node(view);
-    const char *mac = duplicate_mac(view);
-    char host[64] = "one of them";
 
     if (node == NULL)
         return;
-    if (mac != NULL)
-        (void)snprintf(host, sizeof(host), "the host with MAC address %s", mac);
     problems_add(view, CRITICAL("duplicate_node"), "two hosts run as node %s; one may be a clone",
                  node->name);
     problems_remedy(view, "%s, then give it an address and a name of its own",
-                    advice_disable(view->facts, host).text);
+                    advice_disable(view->facts, name_duplicate(view).text).text);
 }
 
 /* Returns the node that stops responding most often, or NULL if none does so repeatedly. */

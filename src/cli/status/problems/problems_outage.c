@@ -10,17 +10,6 @@
 
 #include <string.h>
 
-/* Returns the check whose failure has caused the VIP's outage, or NULL. */
-static const struct snapshot_check *find_blamed_check(const struct view *view,
-                                                      const struct snapshot_vip *vip)
-{
-    EACH_CHECK (check, view->facts)
-        if (problems_has_cause(vip, "unhealthy") &&
-            snapshot_equals(check->name, vip->verdict_check))
-            return check;
-    return NULL;
-}
-
 #define ADVICE_NO_PING "a check has no privilege for ping. Use a `gateway` check instead"
 
 const char *problems_remedy_for_ping(const struct view *view, const struct snapshot_check *check)
@@ -105,7 +94,9 @@ static void fold_failures(const json_t *list, const char *check)
 void problems_advise_outage(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
-    const struct snapshot_check *check = find_blamed_check(view, vip);
+    const struct snapshot_check *check = problems_has_cause(vip, "unhealthy")
+                                             ? snapshot_find_check(view->facts, vip->verdict_check)
+                                             : NULL;
     const struct snapshot_delay *booted = problems_find_booted(vip);
     const struct advice_text repair = advise_repair(view, vip, check);
 

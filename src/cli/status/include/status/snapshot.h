@@ -153,6 +153,12 @@ struct snapshot {
 #define EACH_ENTRY(entry, map) \
     SNAPSHOT_EACH (struct snapshot_entry, entry, (map)->entries, (map)->count)
 
+/* The `tier` of a VIP's holder. */
+enum snapshot_tier {
+    TIER_UNHEALTHY = 1,
+    TIER_DRAINED = 2,
+};
+
 /* The state names used in the status. The entry for an unknown state is NULL. */
 extern const char *const snapshot_vip_states[VIP_STATES];
 extern const char *const snapshot_node_states[NODE_STATES];
@@ -179,6 +185,8 @@ const struct snapshot_node *snapshot_node(const struct snapshot *snapshot, const
 const struct snapshot_node *snapshot_self(const struct snapshot *snapshot);
 struct snapshot_entry snapshot_entry(const struct snapshot_map *map, const char *name);
 
+/* Returns NULL if this node has no check of that name. */
+const struct snapshot_check *snapshot_find_check(const struct snapshot *snapshot, const char *name);
 /* Returns the name of this node, or "this node" if it has none yet. */
 const char *snapshot_own_name(const struct snapshot *snapshot);
 /* Returns true if `name` is the VIP's name, or another spelling of a pool's address. */

@@ -8,6 +8,7 @@
 #include "shared/file_mode.h"
 #include "shared/subcommands.h"
 #include "text/buffer.h"
+#include "wire/keyring.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -102,8 +103,7 @@ int pubkey_command(const struct invocation *invocation)
     const struct cli_streams *streams = &invocation->streams;
     char input[KEY_INPUT_MAX];
     uint8_t seed[KEY_BYTES];
-    uint8_t public_key[crypto_sign_PUBLICKEYBYTES];
-    uint8_t secret_key[crypto_sign_SECRETKEYBYTES];
+    uint8_t public_key[KEY_BYTES];
     char line[CONF_KEY_TEXT];
     int result = -1;
 
@@ -120,9 +120,8 @@ int pubkey_command(const struct invocation *invocation)
         return CLI_FAIL(CLI_REFUSED, streams->err,
                         "standard input is not a key: expected one line of 44 base64 characters, "
                         "as printed by 'vipgossip keygen'");
-    (void)crypto_sign_seed_keypair(public_key, secret_key, seed);
+    keyring_public_of_seed(seed, public_key);
     sodium_memzero(seed, sizeof(seed));
-    sodium_memzero(secret_key, sizeof(secret_key));
     conf_key_text(public_key, line);
     (void)fprintf(streams->out, "%s\n", line);
     return CLI_DONE;

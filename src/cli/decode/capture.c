@@ -5,23 +5,17 @@
 #include <string.h>
 
 #include "common/array.h"
+#include "common/bytes.h"
 
 #define PCAPNG_MAGIC "\x0a\x0d\x0d\x0a"
 
 /* Accepts microsecond and nanosecond captures, in either byte order. */
 static bool is_pcap(const uint8_t head[static 4])
 {
-    static const char magics[][5] = {
-        "\xa1\xb2\xc3\xd4",
-        "\xd4\xc3\xb2\xa1",
-        "\xa1\xb2\x3c\x4d",
-        "\x4d\x3c\xb2\xa1",
-    };
+    const uint32_t magic = bytes_get32(head);
 
-    for (size_t i = 0; i < ARRAY_SIZE(magics); i++)
-        if (memcmp(head, magics[i], 4) == 0)
-            return true;
-    return false;
+    return magic == 0xA1B2C3D4U || magic == 0xD4C3B2A1U || magic == 0xA1B23C4DU ||
+           magic == 0x4D3CB2A1U;
 }
 
 static int refuse_compressed(struct capture *capture)

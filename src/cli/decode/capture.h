@@ -15,7 +15,8 @@
 #define CAPTURE_PACKET_MAX 262144 /* the largest packet that tcpdump writes */
 #define CAPTURE_TEXT_MAX   160
 #define CAPTURE_LINE_MAX   1024
-#define CAPTURE_LINKS_MAX  32 /* interfaces per pcapng section */
+#define CAPTURE_LINKS_MAX  32         /* interfaces per pcapng section */
+#define CAPTURE_LINK_GUESS UINT32_MAX /* a link type: try the common ones in turn */
 
 struct capture_link {
     uint32_t type;             /* LINKTYPE_ of the packets */
@@ -73,8 +74,7 @@ int capture_pcap_open(struct capture *capture);
 int capture_pcap_next(struct capture *capture, struct captured *ret);
 int capture_pcapng_next(struct capture *capture, struct captured *ret);
 
-/* Extracts the UDP datagram from a packet of that LINKTYPE_. Fills all fields but the time. */
-bool capture_datagram(uint32_t link_type, const uint8_t *packet, size_t length,
+/* Extracts the UDP datagram from the frame at capture->packet + at, and fills all fields but the
+ * time. Returns false, and counts the frame as skipped, if it is not from or to the port. */
+bool capture_datagram(struct capture *capture, uint32_t link_type, size_t at, size_t length,
                       struct captured *ret);
-/* Like capture_datagram(), but tries the common link types in turn. */
-bool capture_guess_datagram(const uint8_t *packet, size_t length, struct captured *ret);

@@ -6,6 +6,7 @@
 #include "common/bytes.h"
 
 #include <arpa/inet.h>
+#include <linux/if_ether.h>
 
 /* See https://www.tcpdump.org/linktypes.html */
 #define LINKTYPE_NULL     0U
@@ -17,19 +18,13 @@
 #define LINKTYPE_IPV6     229U
 #define LINKTYPE_SLL2     276U
 
-#define ETHERTYPE_IPV4 0x0800U
-#define ETHERTYPE_IPV6 0x86DDU
-#define ETHERTYPE_VLAN 0x8100U
-#define ETHERTYPE_QINQ 0x88A8U
-#define ETHERNET_BYTES 14U
-#define VLAN_BYTES     4U
-#define VLANS_MAX      2U
+#define VLAN_BYTES 4U
+#define VLANS_MAX  2U
 
 #define IPV4_BYTES    20U
 #define IPV4_FRAGMENT 0x3FFFU /* the "more fragments" flag and the offset */
 #define IPV6_BYTES    40U
 #define UDP_BYTES     8U
-#define PROTOCOL_UDP  17U
 
 struct packet {
     const uint8_t *at;
@@ -47,20 +42,14 @@ static bool skip_header(struct packet *packet, size_t bytes)
 
 static bool skip_ethernet(struct packet *packet)
 {
-    unsigned vlans = 0;
-
-    if (packet->length < ETHERNET_BYTES)
-        return false;
-    uint16_t type = bytes_get16(packet->at + 12);
-    (void)skip_header(packet, ETHERNET_BYTES);
-    while ((type == ETHERTYPE_VLAN || type == ETHERTYPE_QINQ) && vlans < VLANS_MAX) {
-        if (packet->length < VLAN_BYTES)
+    for (unsigned vlans = 0; vlans <= VLANS_MAX; vlans++) {
+        if (!skip_header(packet, vlans == 0 ? ETH_HLEN : VLAN_BYTES))
             return false;
-        type = bytes_get16(packet->at + 2);
-        (void)skip_header(packet, VLAN_BYTES);
-        vlans++;
+        const uint16_t type = bytes_get16(packet->at - 2); /* the last field of either header */
+        if (type != ETH_P_8021Q && type != ETH_P_8021AD)
+            return type == ETH_P_IP || type == ETH_P_IPV6;
     }
-    return type == ETHERTYPE_IPV4 || type == ETHERTYPE_IPV6;
+    return false;
 }
 
 /* Reads the header of an unfragmented IPv4 packet [RFC 791]. */
@@ -73,7 +62,7 @@ static bool read_ipv4(struct packet *packet, struct captured *ret)
     const size_t header = (size_t)(ip[0] & 0x0FU) * 4;
     const size_t total = bytes_get16(ip + 2);
     if (header < IPV4_BYTES || total < header || (bytes_get16(ip + 6) & IPV4_FRAGMENT) != 0 ||
-        ip[9] != PROTOCOL_UDP)
+        ip[9] != IPPROTO_UDP)
         return false;
     (void)inet_ntop(AF_INET, ip + 12, ret->from.address, sizeof(ret->from.address));
     (void)inet_ntop(AF_INET, ip + 16, ret->to.address, sizeof(ret->to.address));
@@ -84,14 +73,13 @@ static bool read_udp(struct packet *packet, struct captured *ret)
 {
     const uint8_t *udp = packet->at;
 
-    if (packet->length < UDP_BYTES)
+    if (!skip_header(packet, UDP_BYTES))
         return false;
     const size_t length = bytes_get16(udp + 4);
     if (length < UDP_BYTES)
         return false;
     ret->from.port = bytes_get16(udp);
     ret->to.port = bytes_get16(udp + 2);
-    (void)skip_header(packet, UDP_BYTES);
     ret->bytes = packet->at;
     ret->is_truncated = packet->length < length - UDP_BYTES;
     ret->length = ret->is_truncated ? packet->length : length - UDP_BYTES;
@@ -103,7 +91,7 @@ static bool read_ipv6(struct packet *packet, struct captured *ret)
 {
     const uint8_t *ip = packet->at;
 
-    if (packet->length < IPV6_BYTES || ip[6] != PROTOCOL_UDP)
+    if (packet->length < IPV6_BYTES || ip[6] != IPPROTO_UDP)
         return false;
     (void)inet_ntop(AF_INET6, ip + 8, ret->from.address, sizeof(ret->from.address));
     (void)inet_ntop(AF_INET6, ip + 24, ret->to.address, sizeof(ret->to.address));
@@ -126,10 +114,9 @@ static bool skip_link_header(uint32_t link_type, struct packet *packet)
     return link_type == LINKTYPE_ETHERNET && skip_ethernet(packet);
 }
 
-bool capture_datagram(uint32_t link_type, const uint8_t *bytes, size_t length, struct captured *ret)
+static bool read_frame(uint32_t link_type, struct packet packet, struct captured *ret)
 {
-    struct packet packet = {bytes, length};
-
+    *ret = (struct captured){.bytes = NULL};
     if (!skip_link_header(link_type, &packet) || packet.length == 0)
         return false;
     /* Non-IP packets, such as ARP on "any", fail this test or a later one. */
@@ -139,15 +126,26 @@ bool capture_datagram(uint32_t link_type, const uint8_t *bytes, size_t length, s
     return version == 6 && read_ipv6(&packet, ret) && read_udp(&packet, ret);
 }
 
-bool capture_guess_datagram(const uint8_t *bytes, size_t length, struct captured *ret)
+static bool guess_frame(struct packet packet, struct captured *ret)
 {
     static const uint32_t types[] = {LINKTYPE_RAW, LINKTYPE_ETHERNET, LINKTYPE_SLL, LINKTYPE_SLL2,
                                      LINKTYPE_NULL};
 
-    for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
-        *ret = (struct captured){.bytes = NULL};
-        if (capture_datagram(types[i], bytes, length, ret))
+    for (size_t i = 0; i < ARRAY_SIZE(types); i++)
+        if (read_frame(types[i], packet, ret))
             return true;
-    }
+    return false;
+}
+
+bool capture_datagram(struct capture *capture, uint32_t link_type, size_t at, size_t length,
+                      struct captured *ret)
+{
+    const struct packet packet = {capture->packet + at, length};
+    const bool is_udp = link_type == CAPTURE_LINK_GUESS ? guess_frame(packet, ret)
+                                                        : read_frame(link_type, packet, ret);
+
+    if (is_udp && (ret->from.port == capture->port || ret->to.port == capture->port))
+        return true;
+    capture->skipped++;
     return false;
 }

@@ -74,18 +74,6 @@ int capture_pcap_open(struct capture *capture)
     return 0;
 }
 
-/* Extracts the datagram at capture->packet + at, if its port matches. */
-static bool extract_datagram(struct capture *capture, uint32_t link_type, size_t at, size_t length,
-                             struct captured *ret)
-{
-    memset(ret, 0, sizeof(*ret));
-    if (capture_datagram(link_type, capture->packet + at, length, ret) &&
-        (ret->from.port == capture->port || ret->to.port == capture->port))
-        return true;
-    capture->skipped++;
-    return false;
-}
-
 int capture_pcap_next(struct capture *capture, struct captured *ret)
 {
     uint8_t header[PCAP_PACKET_HEADER];
@@ -98,7 +86,7 @@ int capture_pcap_next(struct capture *capture, struct captured *ret)
             return refuse(capture, "the capture is corrupt: invalid packet length");
         if (read_exactly(capture, capture->packet, length) != 1)
             return refuse(capture, "the capture is truncated in a packet");
-        if (!extract_datagram(capture, capture->links[0].type, 0, length, ret))
+        if (!capture_datagram(capture, capture->links[0].type, 0, length, ret))
             continue;
         ret->has_time = true;
         ret->time_s = read_number(capture, header, 4);
@@ -123,7 +111,8 @@ static int read_byte_order(struct capture *capture)
     return 0;
 }
 
-static int skip_block(struct capture *capture, size_t length)
+/* Reads `length` bytes of a block into capture->packet, in parts if they do not fit. */
+static int read_body(struct capture *capture, size_t length)
 {
     while (length > 0) {
         const size_t part = length < sizeof(capture->packet) ? length : sizeof(capture->packet);
@@ -134,39 +123,30 @@ static int skip_block(struct capture *capture, size_t length)
     return 0;
 }
 
-/* Reads the next interface or packet block. */
+/* Reads the next block. Only the body of an interface or packet block is sure to be whole. */
 static int read_block(struct capture *capture, struct block *ret)
 {
     uint8_t head[8];
+    const size_t had = capture->head_length - capture->head_used;
 
-    for (;;) {
-        size_t had = capture->head_length - capture->head_used;
-        memcpy(head, capture->head + capture->head_used, had);
-        capture->head_used = capture->head_length;
-        const int result = read_exactly(capture, head + had, sizeof(head) - had);
-        if (result != 1)
-            return result == 0 && had == 0 ? 0
-                                           : refuse(capture, "the capture is truncated in a block");
-        const bool section = memcmp(head, "\x0a\x0d\x0d\x0a", 4) == 0;
-        if (section && read_byte_order(capture) != 0)
-            return -1;
-        ret->type = section ? BLOCK_SECTION : read_number(capture, head, 4);
-        const uint32_t length = read_number(capture, head + 4, 4);
-        if (length < BLOCK_OVERHEAD + (section ? 4U : 0U) || length % 4 != 0)
-            return refuse(capture, "the capture is corrupt: invalid block length");
-        const size_t rest = length - sizeof(head) - (section ? 4U : 0U);
-        if (ret->type != BLOCK_INTERFACE && ret->type != BLOCK_PACKET) {
-            if (skip_block(capture, rest) != 0)
-                return -1;
-            continue;
-        }
-        if (rest > sizeof(capture->packet))
-            return refuse(capture, "the capture is corrupt: invalid packet length");
-        if (read_exactly(capture, capture->packet, rest) != 1)
-            return refuse(capture, "the capture is truncated in a block");
-        ret->length = rest - 4;
-        return 1;
-    }
+    memcpy(head, capture->head + capture->head_used, had);
+    capture->head_used = capture->head_length;
+    const int result = read_exactly(capture, head + had, sizeof(head) - had);
+    if (result != 1)
+        return result == 0 && had == 0 ? 0 : refuse(capture, "the capture is truncated in a block");
+    ret->type = read_number(capture, head, 4);
+    const bool section = ret->type == BLOCK_SECTION; /* the same in either byte order */
+    if (section && read_byte_order(capture) != 0)
+        return -1;
+    const uint32_t length = read_number(capture, head + 4, 4);
+    if (length < BLOCK_OVERHEAD + (section ? 4U : 0U) || length % 4 != 0)
+        return refuse(capture, "the capture is corrupt: invalid block length");
+    const size_t rest = length - sizeof(head) - (section ? 4U : 0U);
+    if ((ret->type == BLOCK_INTERFACE || ret->type == BLOCK_PACKET) &&
+        rest > sizeof(capture->packet))
+        return refuse(capture, "the capture is corrupt: invalid packet length");
+    ret->length = rest - 4;
+    return read_body(capture, rest) == 0 ? 1 : -1;
 }
 
 /* Returns timestamp units per second, or 0 if the resolution is too fine. */
@@ -219,7 +199,7 @@ static int read_packet(struct capture *capture, size_t length, struct captured *
     const struct capture_link link = capture->links[interface];
     const uint64_t time =
         (uint64_t)read_number(capture, body + 4, 4) << 32 | read_number(capture, body + 8, 4);
-    if (!extract_datagram(capture, link.type, PACKET_MIN, captured, ret))
+    if (!capture_datagram(capture, link.type, PACKET_MIN, captured, ret))
         return 0;
     ret->has_time = link.units_per_second != 0;
     if (ret->has_time) {

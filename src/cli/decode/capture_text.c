@@ -144,11 +144,7 @@ static bool extract_datagram(struct capture *capture, struct captured *ret)
         *ret = (struct captured){.bytes = capture->packet, .length = length};
         return true;
     }
-    if (capture_guess_datagram(capture->packet, length, ret) &&
-        (ret->from.port == capture->port || ret->to.port == capture->port))
-        return true;
-    capture->skipped++;
-    return false;
+    return capture_datagram(capture, CAPTURE_LINK_GUESS, 0, length, ret);
 }
 
 int capture_dump_next(struct capture *capture, struct captured *ret)
@@ -189,16 +185,16 @@ struct hex_line {
     bool in_comment;
 };
 
-static int end_hex_line(struct capture *capture, struct hex_line *place, bool *ret_ended)
+/* Returns 1 if the line ends a datagram, 0 if not, or -1. */
+static int end_hex_line(struct capture *capture, struct hex_line *place)
 {
     const bool was_empty = capture->filled == place->first && !place->in_comment;
 
     if (place->has_half)
         return refuse(capture, capture->line, "odd number of hex digits");
-    *ret_ended = was_empty && capture->filled > 0;
     *place = (struct hex_line){.first = capture->filled};
     capture->line++;
-    return 0;
+    return was_empty && capture->filled > 0 ? 1 : 0;
 }
 
 static int add_digit(struct capture *capture, struct hex_line *place, int character)
@@ -250,15 +246,14 @@ int capture_hex_next(struct capture *capture, struct captured *ret)
     capture->filled -= capture->returned;
     capture->returned = 0;
     while ((character = capture_character(capture)) != EOF) {
-        bool ended = false;
         int result = 0;
         if (character == '\n')
-            result = end_hex_line(capture, &place, &ended);
+            result = end_hex_line(capture, &place);
         else if (!place.in_comment)
             result = add_digit(capture, &place, character);
         if (result < 0)
             return -1;
-        if (ended)
+        if (result > 0)
             return return_hex(capture, capture->filled, ret);
         if (starts_datagram(capture, &place))
             return return_hex(capture, place.first, ret);

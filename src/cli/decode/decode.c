@@ -111,7 +111,8 @@ struct decoder {
     struct keyring keyring;
     struct capture capture;
     struct inspect_items items;
-    bool any_bad; /* a datagram was found that its receiver would drop */
+    uint64_t count; /* datagrams so far */
+    bool any_bad;   /* a datagram was found that its receiver would drop */
 };
 
 /* Reads the configuration and keys. Returns false only if a file named with --config is unusable,
@@ -302,56 +303,54 @@ static void decode_one(struct decoder *decoder, const struct captured *captured)
     decode_text_items(&decoder->text, header.sender, &decoder->items, &decoder->keyring);
 }
 
-static uint64_t decode_each(struct decoder *decoder, int *ret_result)
+/* Returns 0 at the end of the capture, or -1. */
+static int decode_each(struct decoder *decoder)
 {
     struct captured captured;
-    uint64_t count = 0;
+    int result;
 
-    while ((*ret_result = decoder->capture.next(&decoder->capture, &captured)) == 1) {
-        if (count > 0)
+    while ((result = decoder->capture.next(&decoder->capture, &captured)) == 1) {
+        if (decoder->count > 0)
             (void)fputc('\n', decoder->text.out);
-        decode_text_captured(&decoder->text, ++count, &captured);
+        decode_text_captured(&decoder->text, ++decoder->count, &captured);
         decode_one(decoder, &captured);
     }
-    if (count > 0 && decoder->capture.skipped > 0)
-        (void)fprintf(decoder->text.out, "\n%llu other packets\n",
-                      (unsigned long long)decoder->capture.skipped);
-    return count;
+    if (decoder->count > 0 && decoder->capture.skipped > 0)
+        (void)fprintf(decoder->text.out, "\n%" PRIu64 " other packets\n", decoder->capture.skipped);
+    return result;
 }
 
 /* Decompresses the file if possible; otherwise the error message gives the command to run. */
-static uint64_t decode_file(struct decoder *decoder, FILE *file, uint16_t port, int *ret_result)
+static int decode_file(struct decoder *decoder, FILE *file, uint16_t port)
 {
     struct capture *capture = &decoder->capture;
     struct output unpacked = {0};
-    uint64_t count = 0;
+    int result = capture_open(capture, file, port);
 
-    *ret_result = capture_open(capture, file, port);
     if (capture->decompressor != NULL && lseek(fileno(file), 0, SEEK_SET) == 0)
         unpacked = output_filter((const char *[]){capture->decompressor, NULL}, fileno(file), -1);
     if (unpacked.stream != NULL)
-        *ret_result = capture_open(capture, unpacked.stream, port);
-    if (*ret_result == 0)
-        count = decode_each(decoder, ret_result);
+        result = capture_open(capture, unpacked.stream, port);
+    if (result == 0)
+        result = decode_each(decoder);
     (void)output_close(unpacked); /* ends a decompressor that is still writing */
-    return count;
+    return result;
 }
 
 static int decode_all(struct decoder *decoder, const char *path)
 {
     FILE *file = path == NULL || strcmp(path, "-") == 0 ? decoder->streams->in : fopen(path, "re");
     const char *name = file == decoder->streams->in ? "standard input" : path;
-    int result;
 
     if (file == NULL)
         return CLI_FAIL(CLI_REFUSED, decoder->streams->err, "%s: %s", path, strerror(errno));
     const uint16_t port = decoder->text.conf != NULL ? decoder->conf.port : PORT_DEFAULT;
-    const uint64_t count = decode_file(decoder, file, port, &result);
+    const int result = decode_file(decoder, file, port);
     if (file != decoder->streams->in)
         (void)fclose(file);
     if (result < 0)
         return CLI_FAIL(CLI_REFUSED, decoder->streams->err, "%s: %s", name, decoder->capture.error);
-    if (count == 0)
+    if (decoder->count == 0)
         return CLI_FAIL(CLI_REFUSED, decoder->streams->err,
                         "%s: no datagram from or to port %u; pass a capture (tcpdump -w FILE udp "
                         "port %u) or hex digits",

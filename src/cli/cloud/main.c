@@ -153,24 +153,15 @@ static size_t parse_addresses(const char *text, struct move ret[CONF_ADDRESSES_M
 
 #define TIMED_OUT "timed out (hook_timeout)\n"
 
-static void time_out(const char *text)
-{
-    const ssize_t written = write(STDOUT_FILENO, text, strlen(text));
-
-    (void)written;
-    _exit(IPC_HOOK_NOT_MOVED);
-}
+static volatile sig_atomic_t is_reassert; /* for on_alarm() */
 
 static void on_alarm(int number)
 {
-    (void)number;
-    time_out(TIMED_OUT);
-}
+    const char *text = is_reassert != 0 ? IPC_HOOK_UNKNOWN TIMED_OUT : TIMED_OUT;
 
-static void on_alarm_in_reassert(int number)
-{
     (void)number;
-    time_out(IPC_HOOK_UNKNOWN TIMED_OUT);
+    (void)!write(STDOUT_FILENO, text, strlen(text));
+    _exit(IPC_HOOK_NOT_MOVED);
 }
 
 /* Sets a deadline shortly before hook_timeout, because a killed hook cannot report its error. The
@@ -182,7 +173,8 @@ static void set_deadline(struct call *call, long timeout_ms)
 
     call->deadline_ms = clock_now_ms() + timeout_ms - timeout_ms / 5;
     call->timeout_ms = timeout_ms;
-    (void)signal(SIGALRM, call->is_reassert ? on_alarm_in_reassert : on_alarm);
+    is_reassert = call->is_reassert;
+    (void)signal(SIGALRM, on_alarm);
     (void)setitimer(ITIMER_REAL, &timer, NULL);
 }
 

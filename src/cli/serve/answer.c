@@ -8,7 +8,6 @@
 #include "common/array.h"
 
 #include <sodium.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -147,18 +146,9 @@ static enum MHD_Result send_text(struct http_client *client, unsigned code, cons
     return send_response(client, code, type, response);
 }
 
-__attribute__((format(printf, 3, 4))) static enum MHD_Result refuse(struct http_client *client,
-                                                                    unsigned code,
-                                                                    const char *format, ...)
+static enum MHD_Result refuse(struct http_client *client, unsigned code, const char *text)
 {
-    va_list arguments;
-    char *text;
-
-    va_start(arguments, format);
-    if (vasprintf(&text, format, arguments) < 0)
-        text = NULL;
-    va_end(arguments);
-    return send_text(client, code, TEXT_TYPE, text);
+    return send_text(client, code, TEXT_TYPE, strdup(text));
 }
 
 static enum MHD_Result defer(struct http_client *client)
@@ -171,8 +161,11 @@ static enum MHD_Result defer(struct http_client *client)
 
 static enum MHD_Result refuse_for(struct http_client *client, const struct upstream_failure *why)
 {
-    return refuse(client, MHD_HTTP_SERVICE_UNAVAILABLE, "%s\n  Fix: %s\n", why->problem,
-                  why->remedy);
+    char *text;
+
+    if (asprintf(&text, "%s\n  Fix: %s\n", why->problem, why->remedy) < 0)
+        return MHD_NO;
+    return send_text(client, MHD_HTTP_SERVICE_UNAVAILABLE, TEXT_TYPE, text);
 }
 
 /* Sends the status page. Its Content-Security-Policy allows only the page's own script and style,

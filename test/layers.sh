@@ -10,7 +10,8 @@
 # The map must list each module once, under its folder; "./" is the folder of that source, and needs
 # no heading. A module may call only those below it. A line "ONE/ and OTHER/ never call each
 # other." forbids the calls between two folders. With --own-headers, each function must also be
-# declared in the header that has the name of its module, or else in SHARED.h.
+# declared in the header that has the name of its module, or else in SHARED.h. The entry point of a
+# subcommand is declared in subcommands.h.
 #
 # Usage: layers.sh libvg_core.a src/core/core.c [--own-headers [SHARED]]
 set -eu
@@ -20,6 +21,7 @@ map=$2
 option=${3:-}
 shared=${4:-}
 top=$(dirname "$map")
+subcommands=$(dirname "$0")/../src/cli/shared/include/shared/subcommands.h
 
 # Each of these prints one fact per line, for the program at the end.
 listed() {
@@ -36,7 +38,7 @@ symbols() {
 }
 
 declared() {
-    find "$top" -name '*.h' -exec grep -HoE '[a-z0-9_]+\(' {} + |
+    find "$top" "$subcommands" -name '*.h' -exec grep -HoE '[a-z0-9_]+\(' {} + |
         sed 's|.*/\(.*\)\.h:\(.*\)(|declared \1 \2|'
 }
 
@@ -78,7 +80,7 @@ sources() {
         }
         for (name in home)
             if (option == "--own-headers" && !((home[name], name) in declares) &&
-                !((shared, name) in declares))
+                !((shared, name) in declares) && !(("subcommands", name) in declares))
                 fail(name "() is not declared in " home[name] ".h")
         exit failed
     }'

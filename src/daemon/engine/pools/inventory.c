@@ -13,8 +13,7 @@
 
 /* Array lengths. Later versions may append elements. */
 #define INVENTORY_ELEMENTS 2U
-#define TENANT_ELEMENTS    5U
-#define TENANT_OPTIONAL    3U
+#define TENANT_ELEMENTS    8U
 #define PORT_ELEMENTS      3U
 #define MISTAKE_ELEMENTS   3U
 #define ELEMENTS_MAX       64U
@@ -51,7 +50,7 @@ static void encode_tenant(msgpack_packer *packer, const struct inventory_tenant 
 {
     const struct ipc_tenant *tenant = &item->tenant;
 
-    (void)msgpack_pack_array(packer, TENANT_ELEMENTS + TENANT_OPTIONAL);
+    (void)msgpack_pack_array(packer, TENANT_ELEMENTS);
     (void)msgpack_pack_uint32(packer, item->vip);
     (void)msgpack_pack_uint32(packer, tenant->id);
     encode_text(packer, tenant->service);
@@ -146,19 +145,14 @@ static void decode_tenant(struct cursor *cursor, struct inventory_tenant *ret)
     tenant->id = decode_number(cursor, 1, UINT32_MAX);
     decode_text(cursor, tenant->service, sizeof tenant->service);
     cursor->failed |= tenant->service[0] == '\0';
-    const uint32_t state = decode_number(cursor, 0, STATE_READY);
-    tenant->is_ready = state == STATE_READY;
-    tenant->is_starting = state == STATE_STARTING;
+    tenant->is_ready = decode_number(cursor, 0, STATE_READY) == STATE_READY;
     tenant->port_count = (uint16_t)cursor_array(cursor, (struct cursor_range){0, IPC_PORTS_MAX});
     for (unsigned i = 0; i < tenant->port_count; i++)
         decode_port(cursor, &tenant->ports[i]);
-    if (more > 0)
-        tenant->is_starting = (uint8_t)decode_number(cursor, 0, 1);
-    if (more > 1)
-        tenant->is_of_swarm = (uint8_t)decode_number(cursor, 0, 1);
-    if (more > 2)
-        tenant->egress = (uint8_t)decode_number(cursor, 0, IPC_EGRESS_READY);
-    cursor_skip(cursor, more > TENANT_OPTIONAL ? more - TENANT_OPTIONAL : 0);
+    tenant->is_starting = (uint8_t)decode_number(cursor, 0, 1);
+    tenant->is_of_swarm = (uint8_t)decode_number(cursor, 0, 1);
+    tenant->egress = (uint8_t)decode_number(cursor, 0, IPC_EGRESS_READY);
+    cursor_skip(cursor, more);
 }
 
 static void decode_mistake(struct cursor *cursor, struct ipc_mistake *ret)

@@ -190,9 +190,8 @@ static void collect_leftover(void *arg, struct nlmsghdr *message)
         ours = ours || (!keeper->kernel_has_mark && kernel_address_looks_ours(&address));
         ours = ours && interfaces_find_address(keeper, address.ifindex, &address.address) == NULL;
     }
-    if (!ours)
-        return;
-    leftovers->found[leftovers->count++] = address;
+    if (ours)
+        leftovers->found[leftovers->count++] = address;
 }
 
 static void forget_leftovers(void *arg)
@@ -200,7 +199,7 @@ static void forget_leftovers(void *arg)
     ((struct leftovers *)arg)->count = 0;
 }
 
-/* Returns the number of addresses removed, or -errno. */
+/* Returns 0 or -errno. */
 static int remove_all(struct keeper *keeper, bool misplaced_only)
 {
     size_t removed = 0;
@@ -213,8 +212,12 @@ static int remove_all(struct keeper *keeper, bool misplaced_only)
 
         if (result < 0)
             return result;
-        if (leftovers.count == 0)
-            return (int)removed;
+        if (leftovers.count == 0) {
+            if (removed > 0)
+                log_notice("removed %zu address%s %s", removed, removed == 1 ? "" : "es",
+                           misplaced_only ? "from a renamed interface" : "left by an earlier run");
+            return 0;
+        }
         for (size_t i = 0; i < leftovers.count; i++)
             items[i] = (struct rtnetlink_item){.verb = RTNETLINK_REMOVE,
                                                .address = &leftovers.found[i].address,
@@ -232,21 +235,13 @@ static int remove_all(struct keeper *keeper, bool misplaced_only)
 int addresses_remove_leftovers(struct keeper *keeper)
 {
     followers_remove_leftovers(keeper);
-    const int removed = remove_all(keeper, false);
-
-    if (removed > 0)
-        log_notice("removed %d address%s left by an earlier run", removed,
-                   removed == 1 ? "" : "es");
-    return removed < 0 ? removed : 0;
+    return remove_all(keeper, false);
 }
 
 int addresses_remove_misplaced(struct keeper *keeper)
 {
-    const int removed = remove_all(keeper, true);
+    const int result = remove_all(keeper, true);
 
-    if (removed > 0)
-        log_notice("removed %d address%s from a renamed interface", removed,
-                   removed == 1 ? "" : "es");
-    keeper->has_misplaced = removed < 0;
-    return removed < 0 ? removed : 0;
+    keeper->has_misplaced = result < 0;
+    return result;
 }

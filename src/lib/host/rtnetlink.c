@@ -92,23 +92,19 @@ int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *i
                                uint64_t before_ns)
 {
     _Alignas(struct nlmsghdr) char bytes[RTNETLINK_BATCH_IPV4 * (ITEM_BYTES + ROUTE_BYTES)];
-    struct netlink_batch batch = {.bytes = bytes, .size = sizeof(bytes)};
+    struct netlink_batch batch = {.bytes = bytes,
+                                  .size = sizeof(bytes),
+                                  .error = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0};
     int errors[2 * RTNETLINK_BATCH_IPV4] = {0}; /* addresses first, then routes */
-    int failure = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0;
     int first = 0;
 
-    for (size_t i = 0; i < count && failure == 0; i++) {
+    for (size_t i = 0; i < count && batch.error == 0; i++)
         netlink_batch_add(&batch, rtnetlink_address_request(&items[i]));
-        failure = batch.error;
-    }
     /* Remove the prefix routes in the same system call, so that none remains if we are killed. */
-    for (size_t i = 0; i < count && failure == 0; i++) {
+    for (size_t i = 0; i < count && batch.error == 0; i++)
         if (items[i].address->family == AF_INET6 && is_routed_vip(&items[i]))
             netlink_batch_add(&batch, prefix_route_removal(&items[i]));
-        failure = batch.error;
-    }
-    if (failure == 0 && clock_now_ns() >= before_ns)
-        failure = -ETIME;
+    const int failure = batch.error == 0 && clock_now_ns() >= before_ns ? -ETIME : batch.error;
     if (failure == 0)
         (void)netlink_batch_run(netlink, &batch, errors);
     for (size_t i = 0; i < count; i++) {

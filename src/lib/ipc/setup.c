@@ -2,7 +2,6 @@
 #include "ipc/setup.h"
 
 #include "common/fd.h"
-#include "conf/change.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: MIT
 /* Describes what a reload changes. The keys come from conf_keywords, so a new one needs no code. */
-#include "model/fail.h"
+#include "conf/summary.h"
 
 #include "common/name.h"
 #include "conf/change.h"
 #include "conf/keywords.h"
-#include "conf/summary.h"
 #include "text/buffer.h"
 
 #include <stdio.h>

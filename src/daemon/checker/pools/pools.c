@@ -375,9 +375,8 @@ static void configure_manager(struct pools *pools, struct source *source)
 /* A node that can hold no pool address, such as a witness, may well have no Docker. */
 static bool is_candidate(const struct ipc_setup *setup)
 {
-    for (unsigned vip = 0; vip < setup->conf.vip_count; vip++)
-        if (setup->conf.vips[vip].pool != 0 &&
-            (setup->conf.vips[vip].candidates >> setup->self & 1) != 0)
+    EACH_BIT (vip, conf_pool_vips(&setup->conf))
+        if ((setup->conf.vips[vip].candidates >> setup->self & 1) != 0)
             return true;
     return false;
 }

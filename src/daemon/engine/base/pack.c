@@ -30,12 +30,10 @@ static int append(void *data, const char *bytes, size_t length)
 {
     struct pack *pack = data;
 
+    if (!pack->failed && pack->length + length > pack->capacity)
+        pack->failed = !grow(pack, pack->length + length);
     if (pack->failed)
         return -1;
-    if (pack->length + length > pack->capacity && !grow(pack, pack->length + length)) {
-        pack->failed = true;
-        return -1;
-    }
     memcpy(pack->bytes + pack->length, bytes, length);
     pack->length += length;
     return 0;

@@ -110,12 +110,9 @@ static bool has_interface(const char *name)
 static void pack_missing_interfaces(const struct conf *conf, struct pack *pack)
 {
     pack_key_array(pack, STATUS_KEY(top, missing_interfaces));
-    for (unsigned i = 0; i < conf->heartbeat_interfaces.count; i++) {
-        const char *name = conf->heartbeat_names[i];
-
-        if (!has_interface(name))
-            pack_text(pack, name);
-    }
+    for (unsigned i = 0; i < conf->heartbeat_interfaces.count; i++)
+        if (!has_interface(conf->heartbeat_names[i]))
+            pack_text(pack, conf->heartbeat_names[i]);
     pack_end(pack);
 }
 

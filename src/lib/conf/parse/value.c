@@ -187,10 +187,8 @@ static int address_parse(const struct conf_place *place, const char *text, struc
                          "\"%.64s\" is not a single address; write a list as {\"A\", \"B\"}, and "
                          "set the interface of a VIP with the interface key",
                          text);
-    if (length < sizeof(host)) {
+    if (length < sizeof(host))
         memcpy(host, text, length);
-        host[length] = '\0';
-    }
     if (!conf_address_parse(host, ret))
         return conf_fail(place,
                          "\"%.64s\" is not an IP address; expected IPv4 such as 192.168.4.3 or "

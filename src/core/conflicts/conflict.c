@@ -225,11 +225,15 @@ static void note_heirs(struct core *core, uint8_t vip)
 }
 
 /* Gives the VIP back if keepalived has only failed over. keepalived cannot see a holder, so only
- * this node can end the split brain [SPEC R167]. */
+ * this node can end the split brain. A copy that nobody announces must not get the VIP, because the
+ * clients would not follow it [SPEC R167]. */
 static void yield_to_occupant(struct core *core, uint8_t vip, uint8_t node)
 {
-    if (mono_reached(core->now, core->conflicts[vip].yields_until) || !own_holds_or_adds(core, vip))
+    struct conflict *conflict = &core->conflicts[vip];
+    if (!own_holds_or_adds(core, vip) || !is_recent(core->now, conflict->occupied, TAKE_BACK_NS) ||
+        !is_recent(core->now, conflict->announced, MAC_TRUST_NS))
         return;
+    conflict->announced = (struct mono){0};
     claim_answered(core, vip, macs_for_vip(core, node, vip));
     vip_remove_addresses(core, vip);
     vip_fault(core, vip, REASON_ADDRESS_USED, 0);
@@ -243,14 +247,14 @@ static void follow_occupants(struct core *core, uint8_t vip)
     const uint64_t occupants = core_view_occupied(core, vip);
     EACH_BIT (node, conflict->occupants & ~occupants)
         core->links[node].occupied &= ~BIT(vip); /* a dead node may return without the address */
-    EACH_BIT (node, occupants & ~conflict->occupants & ~BIT(core->config.self))
+    EACH_BIT (node, occupants & ~BIT(core->config.self))
         yield_to_occupant(core, vip, node);
     if (occupants != conflict->occupants)
         vip_announce_again(core, vip);
     if (occupants == 0)
         note_heirs(core, vip);
     else if (election_holder(core, vip) == NODE_NONE)
-        conflict->yields_until = mono_add(core->now, TAKE_BACK_NS);
+        conflict->occupied = core->now;
     conflict->occupants = occupants;
 }
 
@@ -276,6 +280,8 @@ void conflict_on_frame(struct core *core, const struct event *event)
         claim_answered(core, vip, number);
     if (frame_is_proxied(event))
         return;
+    if (event->frame.is_unasked && own_holds_or_adds(core, vip))
+        conflict->announced = core->now;
     if (!is_disregarded) {
         claim_answered(core, vip, number);
         split_brain_on_frame(core, vip, number);
@@ -332,7 +338,7 @@ void conflict_freed(struct core *core, uint8_t vip)
 void conflict_migrated(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
-        core->conflicts[vip].yields_until = (struct mono){0};
+        core->conflicts[vip].occupied = (struct mono){0};
 }
 
 /* Is this a stale report of a host that has since released the VIP? [SPEC R83] */

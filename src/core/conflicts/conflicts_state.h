@@ -84,12 +84,13 @@ struct conflict {
     uint16_t unknown_address;     /* the address that it used, or ALL_ADDRESSES */
     uint32_t unknown_count;
     struct mono unknown_since;
-    uint64_t released_mac;    /* MAC of the host that last released the VIP */
-    struct mono fell_silent;  /* when probes showed the host gone; 0: never */
-    uint64_t occupants;       /* core_view_occupied() at the last step */
-    uint64_t heirs;           /* the occupants when their program last released the VIP */
-    struct mono heirs_until;  /* the other nodes leave the VIP to them until then */
-    struct mono yields_until; /* a holder gives the VIP back to that program until then */
+    uint64_t released_mac;   /* MAC of the host that last released the VIP */
+    struct mono fell_silent; /* when probes showed the host gone; 0: never */
+    uint64_t occupants;      /* core_view_occupied() at the last step */
+    uint64_t heirs;          /* the occupants when their program last released the VIP */
+    struct mono heirs_until; /* the other nodes leave the VIP to them until then */
+    struct mono occupied;    /* when the VIP last had an occupant and no holder; 0: never */
+    struct mono announced;   /* when another host last announced it beside this holder */
     struct vetting vetting;
     struct conflict_probe probe;
 };

@@ -85,7 +85,10 @@ static bool must_probe(const struct core *core, uint8_t vip)
 {
     if (tenancy_is_unused(core, vip))
         return false; /* ends the fault of an address that is no longer requested */
-    return may_be_unheard(core) || !core->arbiters[vip].ever_held ||
+    /* Another program may still have the address after its host's node has stopped. */
+    const bool was_occupied =
+        mono_reached(core->conflicts[vip].occupied, core->arbiters[vip].unheld_since);
+    return may_be_unheard(core) || !core->arbiters[vip].ever_held || was_occupied ||
            vip_is_being_freed(core, vip) || core_view_occupied(core, vip) != 0 ||
            is_unvetted(core, vip) || tenancy_needs_probe(core, vip);
 }

@@ -151,11 +151,24 @@ static struct core *successor(struct record *record)
     return core;
 }
 
-static void report_occupied(struct core *core, struct record *record)
+static void report_copy(struct core *core, struct record *record)
 {
     record->seq++;
     record->link.foreign_mac = record->link.own_mac;
     hear(core, 1, record);
+}
+
+static void announce(struct core *core)
+{
+    struct event announcement = reply;
+    announcement.frame.is_unasked = true;
+    step(core, 0, announcement);
+}
+
+static void report_occupied(struct core *core, struct record *record)
+{
+    announce(core);
+    report_copy(core, record);
 }
 
 static void test_a_holder_yields_when_keepalived_takes_the_vip_back(void **unused)
@@ -172,6 +185,42 @@ static void test_a_holder_yields_when_keepalived_takes_the_vip_back(void **unuse
         assert_int_equal(core->arbiters[0].reason, REASON_ADDRESS_USED);
         free(core);
     }
+}
+
+/* A static address that returns draws no clients, so they would be left without a server. */
+static void test_a_holder_yields_only_once_the_other_host_has_announced_the_vip(void **unused)
+{
+    (void)unused;
+    struct record record = occupant();
+    struct core *core = successor(&record);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    report_copy(core, &record);
+    step(core, 0, reply);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    announce(core);
+    assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    free(core);
+}
+
+static void test_a_node_that_has_yielded_probes_after_the_other_node_is_gone(void **unused)
+{
+    (void)unused;
+    struct record record = occupant();
+    struct core *core = successor(&record);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    report_occupied(core, &record);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    tick(core, NS_PER_MS);
+    record.seq++;
+    record.flags |= RECORD_LEAVING;
+    hear(core, 1, &record);
+    assert_int_equal(core_view_occupied(core, 0), 0);
+    for (int ms = 0; ms < 5000; ms += 10) {
+        tick(core, 10 * NS_PER_MS);
+        step(core, 0, reply);
+        assert_false(core->arbiters[0].adding);
+    }
+    free(core);
 }
 
 /* The claim precedes the death, because keepalived's host stops answering probes at once. */
@@ -239,6 +288,8 @@ int main(void)
         cmocka_unit_test(test_an_heir_without_a_failed_check_counts_as_healthy),
         cmocka_unit_test(test_only_a_node_that_would_preempt_the_heir_does_not_wait),
         cmocka_unit_test(test_a_holder_yields_when_keepalived_takes_the_vip_back),
+        cmocka_unit_test(test_a_holder_yields_only_once_the_other_host_has_announced_the_vip),
+        cmocka_unit_test(test_a_node_that_has_yielded_probes_after_the_other_node_is_gone),
         cmocka_unit_test(test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip),
         cmocka_unit_test(test_a_holder_keeps_the_vip_after_a_migration_has_ended),
         cmocka_unit_test(test_a_holder_keeps_the_vip_ten_minutes_after_keepalived_has_gone),

@@ -347,9 +347,9 @@ static int finish(const struct image_variable *all, struct conf_target *target)
         return -1;
     if (keepalived_notify_runs(all))
         tolerate_pauses(all, conf);
+    conf->heeds_promoter = image_has_nopreempt(all) && getenv("VIPGOSSIP_PREEMPT") == NULL;
     if (getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
         return 0;
-    conf->heeds_promoter = image_has_nopreempt(all) && getenv("VIPGOSSIP_PREEMPT") == NULL;
     conf->may_promote = conf->heeds_promoter && keepalived_notify_runs(all);
     /* A delay stands for nopreempt, because `preempt` would have to match on all nodes. */
     const uint64_t usual_ns = sees_service(conf) ? 0 : IMAGE_PREEMPT_DELAY_S * NS_PER_S;

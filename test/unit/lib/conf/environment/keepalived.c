@@ -277,15 +277,15 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
 
 static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(void **state)
 {
-    const char *const more[] = {NULL, "KEEPALIVED_STATE=MASTER", "VIPGOSSIP_PREEMPT=yes",
-                                "VIPGOSSIP_PREEMPT_DELAY=1s"};
+    const char *const more[] = {NULL, "VIPGOSSIP_PREEMPT_DELAY=4s", "KEEPALIVED_STATE=MASTER",
+                                "VIPGOSSIP_PREEMPT=yes"};
 
     (void)state;
     for (size_t i = 0; i < sizeof(more) / sizeof(more[0]); i++) {
         read_good_environment((const char *const[]){
             "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2", "VIPGOSSIP_KEY=" KEY,
             "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", more[i], NULL});
-        assert_int_equal(conf.heeds_promoter, more[i] == NULL);
+        assert_int_equal(conf.heeds_promoter, i < 2);
     }
 }
 

@@ -354,7 +354,8 @@ static bool networkd_spares_foreign(const struct doctor *doctor, const char *sta
     char dropins[2048] = "";
     char all[2048 + DOCTOR_PATH_MAX];
     char text[DOCTOR_FILE_MAX];
-    char kept[32] = "";
+    char value[32];
+    bool ret = false;
     char *rest = NULL;
 
     (void)doctor_find_value(state, "NETWORK_FILE", file, size);
@@ -363,9 +364,10 @@ static bool networkd_spares_foreign(const struct doctor *doctor, const char *sta
     for (char *path = strtok_r(all, " \"", &rest); path != NULL;
          path = strtok_r(NULL, " \"", &rest)) {
         (void)doctor_read(doctor, text, sizeof(text), "%s", path);
-        (void)doctor_find_value(text, "KeepConfiguration", kept, sizeof(kept));
+        if (doctor_find_value(text, "KeepConfiguration", value, sizeof(value)) && value[0] != '\0')
+            ret = doctor_is_yes(value);
     }
-    return doctor_is_yes(kept);
+    return ret;
 }
 
 /* Adds a finding and returns true if networkd manages the link. */

@@ -22,8 +22,8 @@ int file_mode_write_private(const char *path, const char *text)
     if (fd < 0)
         return -errno;
     errno = ENOSPC; /* a short write sets none */
-    const bool is_written =
-        write(fd, text, strlen(text)) == (ssize_t)strlen(text) && fsync(fd) == 0;
+    const bool is_written = write(fd, text, strlen(text)) == (ssize_t)strlen(text) &&
+                            (fsync(fd) == 0 || errno == EINVAL); /* not every mount can sync */
     const int error = is_written ? 0 : -errno;
 
     (void)close(fd);

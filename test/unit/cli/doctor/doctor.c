@@ -257,6 +257,8 @@ static void test_who_manages_the_interface_is_read_from_its_state(void **state)
         expect(patient, doctor_manager, DOCTOR_OK, "keeps foreign addresses", "");
     }
     lay(patient, "/etc/systemd/network/10-lan.network", "[Network]\nKeepConfiguration=yes\n");
+    lay(patient, "/etc/systemd/network/10-lan.network.d/a.conf", "[Network]\nKeepConfiguration=\n");
+    expect(patient, doctor_manager, DOCTOR_OK, "keeps foreign addresses", "");
     lay(patient, "/etc/systemd/network/10-lan.network.d/a.conf",
         "[Network]\nKeepConfiguration=static\n"); /* which counts */
     expect(patient, doctor_manager, DOCTOR_WARN, "removes the VIPs", "KeepConfiguration=yes");

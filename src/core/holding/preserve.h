@@ -7,7 +7,7 @@
 void preserve_init(struct core *core, uint8_t vip);
 /* Decides what happens to the connections of a VIP that is about to be released [SPEC R70]. */
 void preserve_release(struct core *core, uint8_t vip, enum reason reason);
-/* Applies a new configuration. `nodes` has a bit for each slot that was emptied or filled. */
+/* Applies a new configuration. */
 void preserve_reload(struct core *core, uint8_t vip, const struct core_reload *reload);
 /* Handles a report from the connections process. */
 void preserve_handle_report(struct core *core, const struct event *event);

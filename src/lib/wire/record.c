@@ -39,7 +39,7 @@ _Static_assert(VIP_MODE_COUNT <= MODE_MASK + 1U, "a mode has one bit");
 #define CONTACT_MAX         ((uint64_t)UINT32_MAX << NEIGHBOUR_SHIFT | 0xFFU)
 _Static_assert(REACH_GATEWAY == REACH_MASK, "a reach has two bits");
 
-/* The only trait so far. Bits without a meaning are ignored [SPEC F3]. */
+/* The traits. Bits without a meaning are ignored [SPEC F3]. */
 #define TRAIT_WEBHOOK 1U
 #define TRAIT_PROMOTE 2U
 

@@ -50,9 +50,11 @@ static const struct {
     int (*set)(const char *key, struct conf_target *target, const struct conf_place *place,
                const char *text);
 } settings[] = {
-    {IMAGE_CHECK_INTERVAL, "interval", set_seconds}, {IMAGE_CHECK_TIMEOUT, "timeout", set_seconds},
-    {IMAGE_CHECK_RISE, "rise", conf_check_set},      {IMAGE_CHECK_FALL, "fall", conf_check_set},
-    {IMAGE_CHECK_WEIGHT, "weight", set_weight},
+    {.role = IMAGE_CHECK_INTERVAL, .key = "interval", .set = set_seconds},
+    {.role = IMAGE_CHECK_TIMEOUT, .key = "timeout", .set = set_seconds},
+    {.role = IMAGE_CHECK_RISE, .key = "rise", .set = conf_check_set},
+    {.role = IMAGE_CHECK_FALL, .key = "fall", .set = conf_check_set},
+    {.role = IMAGE_CHECK_WEIGHT, .key = "weight", .set = set_weight},
 };
 
 static int end_service_check(const struct image_variable *all, const struct image_check *check,

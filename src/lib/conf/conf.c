@@ -49,15 +49,12 @@
  */
 #include "conf/conf.h"
 
-#include "environment/environment.h"
 #include "environment/keepalived.h"
 #include "environment/variable.h"
 #include "model/fail.h"
-#include "parse/file.h"
 #include "parse/section.h"
-#include "parse/validate.h"
+#include "parse/steps.h"
 #include "parse/value.h"
-#include "parse/webhook.h"
 
 #include "text/textfile.h"
 #include "text/utf8.h"

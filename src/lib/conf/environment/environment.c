@@ -4,13 +4,12 @@
  * form one VIP, and a node is named after its address; values are parsed as in a file. A
  * KEEPALIVED_* variable may stand in for one that is not set (keepalived.c).
  */
-#include "environment/environment.h"
+#include "parse/steps.h"
 
 #include "environment/keepalived.h"
 #include "environment/variable.h"
 #include "model/fail.h"
 #include "model/key.h"
-#include "parse/file.h"
 #include "parse/section.h"
 #include "parse/setting.h"
 #include "parse/value.h"

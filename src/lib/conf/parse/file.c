@@ -4,7 +4,7 @@
  * once per kind of section, and each pass stores only that kind. So a vip can refer to nodes, and a
  * check to VIPs, regardless of their order in the file.
  */
-#include "parse/file.h"
+#include "parse/steps.h"
 
 #include "model/fail.h"
 #include "model/typo.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* Rules that involve several keys or sections. They apply to a file and to the environment. */
-#include "parse/validate.h"
+#include "parse/steps.h"
 
 #include "model/fail.h"
 #include "model/typo.h"

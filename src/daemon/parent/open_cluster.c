@@ -229,10 +229,7 @@ static bool has_saved_member_of_own_name(const struct conf *conf)
     struct ipc_saved_members remembered;
 
     members_file_read(conf, &remembered);
-    for (unsigned i = 0; i < remembered.members.count; i++)
-        if (strcmp(remembered.members.items[i].name, conf->identity.name) == 0)
-            return true;
-    return false;
+    return conf_members_have(&remembered.members, conf->identity.name);
 }
 
 void naming_start(struct parent *parent)

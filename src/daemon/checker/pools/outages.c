@@ -25,9 +25,9 @@ void outages_note_services(struct outage *outages, const struct conf *conf, uint
 
         labels_read_service(service, &labels);
         for (unsigned j = 0; j < labels.address_count; j++) {
-            const int vip = survey_find_vip(conf, vips, &labels.addresses[j]);
+            const unsigned vip = conf_vip_among(conf, vips, &labels.addresses[j]);
 
-            if (vip < 0)
+            if (vip == VIPS_MAX)
                 continue;
             memcpy(outages[vip].expected, labels.service, sizeof(labels.service));
             outages[vip].is_global = json_object_get(mode, "Global") != NULL;

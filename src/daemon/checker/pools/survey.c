@@ -19,14 +19,6 @@
 /* A firewall may drop the probes. After this long, a passing health check counts without them. */
 #define PROBE_WAIT_NS (250 * NS_PER_MS)
 
-int survey_find_vip(const struct conf *conf, uint32_t vips, const struct conf_address *address)
-{
-    EACH_BIT (vip, vips)
-        if (conf_address_equal(conf_first_address(conf, vip), address))
-            return (int)vip;
-    return -1;
-}
-
 bool survey_has_reached(struct survey *survey, uint64_t time_ns)
 {
     if (survey->now_ns < time_ns && (survey->next_ns == 0 || time_ns < survey->next_ns))
@@ -183,14 +175,14 @@ static void find_vips(struct survey *survey, struct container *container)
         return;
     for (unsigned i = 0; i < labels->address_count; i++) {
         const struct conf_address *address = &labels->addresses[i];
-        const int vip = survey_find_vip(survey->conf, survey->vips, address);
+        const unsigned vip = conf_vip_among(survey->conf, survey->vips, address);
         const bool is_down = is_gone || (is_stopping && !container->has_served);
 
-        if (vip < 0)
+        if (vip == VIPS_MAX)
             add_mistake(survey, container, IPC_MISTAKE_OUTSIDE, CONF_ADDRESS_STRING(address));
         else if (is_down || labels->port_count == 0 || can_map(survey, container, address))
             container->vips |= 1U << vip;
-        if (vip >= 0 && !is_down && labels->port_count == 0)
+        if (vip != VIPS_MAX && !is_down && labels->port_count == 0)
             check_unmapped(survey, container, address);
     }
     if (container->vips != 0)
@@ -435,9 +427,10 @@ static void survey_ending(struct survey *survey, struct ending *ending)
         survey_has_reached(survey, ending->missed_until_ns))
         return;
     for (unsigned i = 0; i < ending->labels.address_count; i++) {
-        const int vip = survey_find_vip(survey->conf, survey->vips, &ending->labels.addresses[i]);
+        const unsigned vip =
+            conf_vip_among(survey->conf, survey->vips, &ending->labels.addresses[i]);
 
-        ending->vips |= vip >= 0 ? 1U << vip : 0;
+        ending->vips |= vip != VIPS_MAX ? 1U << vip : 0;
     }
 }
 

@@ -29,6 +29,3 @@ void survey_run(struct survey *survey);
 
 /* Returns true if `time_ns` has come, and otherwise has the survey repeated by then. */
 bool survey_has_reached(struct survey *survey, uint64_t time_ns);
-
-/* Returns the one of `vips` that has the address, or -1. */
-int survey_find_vip(const struct conf *conf, uint32_t vips, const struct conf_address *address);

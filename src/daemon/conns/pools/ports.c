@@ -40,15 +40,6 @@
 /* The most messages to read from one socket in one loop iteration. */
 #define MESSAGES_MAX 64
 
-/* Returns the one of `vips` that has the address, or VIPS_MAX. */
-static unsigned find_vip(const struct conf *conf, uint32_t vips, const struct conf_address *address)
-{
-    EACH_BIT (vip, vips)
-        if (conf_address_equal(conf_first_address(conf, vip), address))
-            return vip;
-    return VIPS_MAX;
-}
-
 /* --- conntrack --- */
 
 struct sweep {
@@ -74,7 +65,7 @@ static bool is_outdated(void *arg, const struct conntrack_entry *entry)
 {
     const struct sweep *sweep = arg;
     const struct ports *ports = sweep->ports;
-    const unsigned vip = find_vip(ports->conf, ports->needs_sweep, &entry->address);
+    const unsigned vip = conf_vip_among(ports->conf, ports->needs_sweep, &entry->address);
 
     if (vip == VIPS_MAX || entry->port == 0)
         return false;
@@ -188,7 +179,7 @@ static void note_route(void *arg, struct nlmsghdr *message)
 
     (void)netlink_get(nlmsg_find_attr(message, sizeof(*header), RTA_DST), address.bytes,
                       conf_family_bytes(address.family));
-    const unsigned vip = find_vip(ports->conf, ports->rules.closed, &address);
+    const unsigned vip = conf_vip_among(ports->conf, ports->rules.closed, &address);
 
     note_moves(ports, vip < VIPS_MAX ? BIT(vip) : 0);
 }
@@ -315,7 +306,7 @@ static const char *apply_mapping(struct ports *ports, unsigned vip,
 static void handle_mapping(struct ports *ports, const struct ipc_mapping *wanted,
                            struct batch *batch)
 {
-    const unsigned vip = find_vip(ports->conf, conf_pool_vips(ports->conf), &wanted->address);
+    const unsigned vip = conf_vip_among(ports->conf, conf_pool_vips(ports->conf), &wanted->address);
     struct ipc_mapping_result reply = {.type = IPC_PORTS_RESULT, .serial = wanted->serial};
 
     if (vip == VIPS_MAX) {
@@ -508,7 +499,7 @@ void ports_reconfigure(struct ports *ports, const struct conf *next)
     uint32_t gone = 0;
 
     EACH_BIT (vip, ports->rules.closed)
-        if (find_vip(next, conf_pool_vips(next), &ports->rules.mappings[vip].address) != vip)
+        if (conf_vip_among(next, conf_pool_vips(next), &ports->rules.mappings[vip].address) != vip)
             gone |= BIT(vip);
     (void)open_addresses(ports, gone);
     ports->rules.closed &= ~gone;

@@ -332,7 +332,7 @@ static void remove_node(struct conf *conf, unsigned slot)
         conf->node_count--;
 }
 
-static bool has_name(const struct conf_members *members, const char *name)
+bool conf_members_have(const struct conf_members *members, const char *name)
 {
     for (unsigned i = 0; i < members->count; i++)
         if (strcmp(members->items[i].name, name) == 0)
@@ -376,7 +376,7 @@ static void apply_names(struct conf *conf, unsigned self)
 void conf_members_set(struct conf *conf, unsigned self, const struct conf_members *members)
 {
     for (unsigned i = 0; i < conf->node_count; i++)
-        if (conf->nodes[i].joined && i != self && !has_name(members, conf->nodes[i].name))
+        if (conf->nodes[i].joined && i != self && !conf_members_have(members, conf->nodes[i].name))
             remove_node(conf, i);
     for (unsigned i = 0; i < members->count; i++) {
         const struct conf_member *member = &members->items[i];

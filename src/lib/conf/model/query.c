@@ -81,6 +81,14 @@ uint32_t conf_pool_vips(const struct conf *conf)
     return vips;
 }
 
+unsigned conf_vip_among(const struct conf *conf, uint32_t vips, const struct conf_address *address)
+{
+    EACH_BIT (vip, vips)
+        if (conf_address_equal(conf_first_address(conf, vip), address))
+            return vip;
+    return VIPS_MAX;
+}
+
 const struct conf_pool *conf_vip_pool(const struct conf *conf, const struct conf_vip *vip)
 {
     return vip->pool != 0 ? &conf->pools[vip->pool - 1] : NULL;

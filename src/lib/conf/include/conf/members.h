@@ -35,6 +35,8 @@ struct conf_members {
     struct conf_member items[NODES_MAX - 1];
 };
 
+bool conf_members_have(const struct conf_members *members, const char *name);
+
 /* Lists the nodes in the bit set `slots`, which has at most NODES_MAX - 1 bits set. */
 void conf_members_get(const struct conf *conf, uint64_t slots, struct conf_members *ret);
 

@@ -47,6 +47,8 @@ uint64_t conf_nodes(const struct conf *conf);
 uint32_t conf_vips(const struct conf *conf);
 uint32_t conf_checks(const struct conf *conf);
 uint32_t conf_pool_vips(const struct conf *conf); /* the VIPs of all pools */
+/* Returns the one of `vips` whose first address this is, or VIPS_MAX. */
+unsigned conf_vip_among(const struct conf *conf, uint32_t vips, const struct conf_address *address);
 /* Returns one bit per VIP that moves together with `vip`, itself included. */
 uint32_t conf_vip_group(const struct conf *conf, unsigned vip);
 

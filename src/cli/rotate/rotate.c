@@ -29,11 +29,14 @@ enum peers_need {
     PEERS_USE_FIRST,     /* required before this node removes the second key */
 };
 
-struct peers_check {
-    const struct invocation *invocation;
-    const struct snapshot *facts;
-    const struct keytext *keys; /* current contents of the key file */
-    enum peers_need need;
+struct rotation {
+    struct invocation invocation; /* a copy that uses the configured socket */
+    struct conf conf;
+    struct snapshot *facts;
+    struct keyfile file;
+    struct keytext input;
+    struct keytext before;
+    struct keytext after;
 };
 
 /* Probes are repeated with a doubling timeout, as packets may be lost and a path may be slow. */
@@ -58,14 +61,14 @@ static bool is_complete(const struct snapshot *facts, const json_t *replies)
 }
 
 /* Sends a request, and adds the probe replies that the daemon has received so far. */
-static int collect_replies(const struct peers_check *check, const char *request, json_t *replies)
+static int collect_replies(const struct rotation *self, const char *request, json_t *replies)
 {
     json_t *answer = NULL;
-    int code = query_daemon(check->invocation, request, &answer);
+    int code = query_daemon(&self->invocation, request, &answer);
 
-    if (code == CLI_DONE && !has_same_keys(check->keys, answer)) {
-        cli_error(check->invocation->streams.err, "the daemon has not loaded the current key file\n"
-                                                  "  Fix: run 'vipgossip reload', then try again");
+    if (code == CLI_DONE && !has_same_keys(&self->before, answer)) {
+        cli_error(self->invocation.streams.err, "the daemon has not loaded the current key file\n"
+                                                "  Fix: run 'vipgossip reload', then try again");
         code = CLI_REFUSED;
     }
     (void)json_object_update(replies, json_object_get(answer, "replies"));
@@ -73,30 +76,30 @@ static int collect_replies(const struct peers_check *check, const char *request,
     return code;
 }
 
-static int probe_peers(const struct peers_check *check, json_t *replies)
+static int probe_peers(const struct rotation *self, enum peers_need need, json_t *replies)
 {
-    const char *request = check->need == PEERS_ACCEPT_SECOND ? CONTROL_KEYS " " CONTROL_KEY_SECOND
-                                                             : CONTROL_KEYS " " CONTROL_KEY_FIRST;
+    const char *request = need == PEERS_ACCEPT_SECOND ? CONTROL_KEYS " " CONTROL_KEY_SECOND
+                                                      : CONTROL_KEYS " " CONTROL_KEY_FIRST;
 
     for (int64_t round_ms = FIRST_ROUND_MS; round_ms <= LAST_ROUND_MS; round_ms *= 2) {
         const int64_t end_ms = clock_now_ms() + round_ms;
-        int code = collect_replies(check, request, replies);
+        int code = collect_replies(self, request, replies);
 
-        while (code == CLI_DONE && !is_complete(check->facts, replies) && clock_now_ms() < end_ms) {
+        while (code == CLI_DONE && !is_complete(self->facts, replies) && clock_now_ms() < end_ms) {
             query_pause_ms(QUERY_POLL_MS);
-            code = collect_replies(check, CONTROL_KEYS, replies);
+            code = collect_replies(self, CONTROL_KEYS, replies);
         }
-        if (code != CLI_DONE || is_complete(check->facts, replies))
+        if (code != CLI_DONE || is_complete(self->facts, replies))
             return code;
     }
     return CLI_DONE;
 }
 
 /* Returns true if the node is ready. Otherwise prints the reason and the remedy. */
-static bool is_ready(const struct peers_check *check, const struct snapshot_node *node,
-                     const json_t *replies)
+static bool is_ready(const struct rotation *self, enum peers_need need,
+                     const struct snapshot_node *node, const json_t *replies)
 {
-    FILE *err = check->invocation->streams.err;
+    FILE *err = self->invocation.streams.err;
     const char *name = node->name;
     const char *uses = json_field_text(replies, name);
 
@@ -111,7 +114,7 @@ static bool is_ready(const struct peers_check *check, const struct snapshot_node
                   "cannot probe the key of %s without a direct path to it\n"
                   "  Fix: repair the path, or use --force if %s has completed the previous phase",
                   name, name);
-    else if (uses == NULL && check->need == PEERS_ACCEPT_SECOND)
+    else if (uses == NULL && need == PEERS_ACCEPT_SECOND)
         cli_error(err,
                   "%s did not reply to probes with the new key\n"
                   "  Fix: run 'vipgossip rotate add' on %s, with the same key as here",
@@ -121,7 +124,7 @@ static bool is_ready(const struct peers_check *check, const struct snapshot_node
                   "%s did not reply to probes, so its key is unknown\n"
                   "  Fix: see 'vipgossip status', or use --force if it has switched",
                   name);
-    else if (check->need == PEERS_USE_FIRST && json_field_is(replies, name, CONTROL_KEY_SECOND))
+    else if (need == PEERS_USE_FIRST && json_field_is(replies, name, CONTROL_KEY_SECOND))
         cli_error(err,
                   "%s still uses the key that would be removed\n"
                   "  Fix: run 'vipgossip rotate switch' on every node first",
@@ -132,16 +135,6 @@ static bool is_ready(const struct peers_check *check, const struct snapshot_node
 }
 
 #define MANUAL_SECTION "'Rotate the key' in docs/OPERATIONS.md"
-
-struct rotation {
-    struct invocation invocation; /* a copy that uses the configured socket */
-    struct conf conf;
-    struct snapshot *facts;
-    struct keyfile file;
-    struct keytext input;
-    struct keytext before;
-    struct keytext after;
-};
 
 struct phase {
     const char *name;
@@ -312,20 +305,17 @@ static int check_peers(const struct rotation *self)
 {
     const struct keytext *before = &self->before;
     const int second = before->count == 2 ? keytext_find(&self->after, before->keys[1]) : 1;
-    const struct peers_check check = {.invocation = &self->invocation,
-                                      .facts = self->facts,
-                                      .keys = before,
-                                      .need = second == 0 ? PEERS_ACCEPT_SECOND : PEERS_USE_FIRST};
+    const enum peers_need need = second == 0 ? PEERS_ACCEPT_SECOND : PEERS_USE_FIRST;
 
     if (second == 1 || (self->invocation.flags & FLAG_FORCE) != 0)
         return CLI_DONE;
 
     json_t *replies = json_object();
-    int code = probe_peers(&check, replies);
+    int code = probe_peers(self, need, replies);
     const bool is_probed = code == CLI_DONE;
 
     EACH_NODE (node, self->facts)
-        if (is_probed && !node->self && !is_ready(&check, node, replies))
+        if (is_probed && !node->self && !is_ready(self, need, node, replies))
             code = CLI_REFUSED;
     json_decref(replies);
     return code;

@@ -79,39 +79,35 @@ void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "there are no other nodes");
 }
 
-struct target {
-    const struct snapshot *deployment;
-    const char *name;
-    unsigned port;
-    char address[CONF_ADDRESS_TEXT];
-    bool is_expected; /* the local daemon expects this node to run */
-};
-
-static void say_reach(const struct target *target, enum doctor_reach reach,
+static void say_reach(const struct doctor *doctor, int node, unsigned path,
                       struct doctor_line *line)
 {
-    const char *name = target->name;
-    const char *address = target->address;
+    const char *name = doctor->conf.nodes[node].name;
+    const char *address = CONF_ADDRESS_STRING(&doctor->conf.nodes[node].addresses[path]);
+    const unsigned port = doctor->conf.port;
+    /* The local daemon expects this node to run. */
+    const bool is_expected =
+        doctor->status->is_known && snapshot_node(doctor->status, name)->state != NODE_IS_LEFT;
 
-    switch (reach) {
+    switch (doctor->scan.reach[node][path]) {
     case REACH_REFUSED:
-        doctor_say(line, target->is_expected ? DOCTOR_WARN : DOCTOR_OK,
+        doctor_say(line, is_expected ? DOCTOR_WARN : DOCTOR_OK,
                    "%s: %s refuses port %u: vipgossipd is not listening, or a firewall rejects it",
-                   name, address, target->port);
-        doctor_remedy(line, "If it is stopped, %s", advice_start(target->deployment, name).text);
+                   name, address, port);
+        doctor_remedy(line, "If it is stopped, %s", advice_start(doctor->status, name).text);
         break;
     case REACH_FILTERED:
         doctor_say(line, DOCTOR_FAIL, "%s: a firewall on the way to %s rejects UDP port %u", name,
-                   address, target->port);
+                   address, port);
         doctor_remedy(line,
                       "Allow UDP port %u inbound on %s; 'nft list ruleset' there shows the rule",
-                      target->port, name);
+                      port, name);
         break;
     case REACH_FORBIDDEN:
         doctor_say(line, DOCTOR_FAIL, "%s: this host's firewall drops UDP to %s port %u", name,
-                   address, target->port);
+                   address, port);
         doctor_remedy(line, "Allow UDP port %u outbound here; 'nft list ruleset' shows the rule",
-                      target->port);
+                      port);
         break;
     case REACH_NO_ROUTE:
         doctor_say(line, DOCTOR_FAIL, "%s: this host has no route to %s", name, address);
@@ -127,13 +123,13 @@ static void say_reach(const struct target *target, enum doctor_reach reach,
                       address);
         break;
     case REACH_SILENT:
-        if (target->is_expected) {
+        if (is_expected) {
             doctor_say(line, DOCTOR_WARN,
                        "%s: no reply from %s: the host or its daemon is down, or a firewall drops "
                        "UDP port %u",
-                       name, address, target->port);
+                       name, address, port);
             doctor_remedy(line, "If the host is up, %s, and allow UDP port %u inbound there",
-                          advice_run(target->deployment, RUN_DOCTOR, name).text, target->port);
+                          advice_run(doctor->status, RUN_DOCTOR, name).text, port);
             break;
         }
         doctor_say(line, DOCTOR_SKIP,
@@ -154,12 +150,6 @@ void doctor_reachable(const struct doctor *doctor, struct doctor_line *line)
 
     for (int i = 0; i < conf->node_count; i++) {
         const struct conf_node *node = &conf->nodes[i];
-        struct target target = {.deployment = doctor->status,
-                                .name = node->name,
-                                .port = conf->port,
-                                .is_expected = doctor->status->is_known &&
-                                               snapshot_node(doctor->status, node->name)->state !=
-                                                   NODE_IS_LEFT};
 
         if (i == doctor->self)
             continue;
@@ -167,10 +157,8 @@ void doctor_reachable(const struct doctor *doctor, struct doctor_line *line)
             heard++;
             continue;
         }
-        for (unsigned path = 0; path < node->address_count; path++) {
-            (void)conf_address_text(&node->addresses[path], false, target.address);
-            say_reach(&target, doctor->scan.reach[i][path], line);
-        }
+        for (unsigned path = 0; path < node->address_count; path++)
+            say_reach(doctor, i, path, line);
     }
     if (heard > 0)
         doctor_say(line, DOCTOR_OK, "vipgossipd hears %u peer%s directly", heard,

@@ -272,34 +272,28 @@ static struct advice_text advise_change(const struct doctor *doctor, const char 
                          command, path, doctor_advise_restart(doctor).text);
 }
 
-struct edit {
-    const char *purpose; /* begins the sentence */
-    const char *program; /* for sed, quoted for a shell */
-};
-
+/* `purpose` begins the sentence. `program` is for sed, and is quoted for a shell. */
 static void advise_edit(const struct doctor *doctor, const struct runnable *verdict,
-                        const struct edit *edit, struct doctor_line *line)
+                        const char *purpose, const char *program, struct doctor_line *line)
 {
-    const struct advice_text command = advice_format("sed -i --follow-symlinks %s", edit->program);
+    const struct advice_text command = advice_format("sed -i --follow-symlinks %s", program);
 
     if (is_keepalived_running(doctor))
         doctor_remedy(line, "keepalived may still run this script, so change only a copy. %s, %s",
-                      edit->purpose, advise_copy(doctor, verdict, command.text).text);
+                      purpose, advise_copy(doctor, verdict, command.text).text);
     else
-        doctor_remedy(line, "%s, run %s", edit->purpose,
+        doctor_remedy(line, "%s, run %s", purpose,
                       advise_change(doctor, command.text, faulty_file(verdict)).text);
 }
 
 static void advise_for_missing(const struct doctor *doctor, const struct runnable *verdict,
                                struct doctor_line *line)
 {
-    const struct edit crlf = {"To remove its Windows line endings", "\"s/\\r$//\""};
-
     if (verdict->script[0] == '\0')
         doctor_remedy(line, "Install %s, or correct or remove it in the configuration",
                       verdict->file);
     else if (strchr(verdict->file, '\r') != NULL)
-        advise_edit(doctor, verdict, &crlf, line);
+        advise_edit(doctor, verdict, "To remove its Windows line endings", "\"s/\\r$//\"", line);
     else
         doctor_remedy(line, "Install %s, or %s", verdict->file,
                       advise_first_line(doctor, verdict->script).text);
@@ -319,12 +313,11 @@ static void advise_interpreter(const struct doctor *doctor, const struct runnabl
     const struct shebang found = shebang_choose(verdict->file);
     const struct advice_text program =
         found.line != 0 ? move_up(found.line) : advice_format("1i#\\!%s", found.interpreter);
-    const struct edit edit = {found.line != 0 ? "To move its #! line to the very beginning"
-                                              : "If it is a shell script",
-                              program.text};
+    const char *purpose =
+        found.line != 0 ? "To move its #! line to the very beginning" : "If it is a shell script";
 
     if (found.is_installed)
-        advise_edit(doctor, verdict, &edit, line);
+        advise_edit(doctor, verdict, purpose, program.text, line);
     else
         doctor_remedy(line,
                       "The script seems to need %s, which is not installed. Install that and run "

@@ -13,6 +13,7 @@
 #include "host/locate.h"
 #include "launch/reader.h"
 #include "shared/table.h"
+#include "text/buffer.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -306,13 +307,11 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
 {
     json_t *list = json_array();
 
-    for (size_t i = 0; i < CHECK_COUNT; i++) {
-        const char *remedy = lines[i].remedy[0] != '\0' ? lines[i].remedy : NULL;
-
+    for (size_t i = 0; i < CHECK_COUNT; i++)
         (void)json_array_append_new(list, json_pack("{s:s, s:s, s:s, s:s?}", "name", checks[i].name,
                                                     "result", results[lines[i].result].word,
-                                                    "detail", lines[i].detail, "remedy", remedy));
-    }
+                                                    "detail", lines[i].detail, "remedy",
+                                                    buffer_or_null(lines[i].remedy)));
     json_t *whole = json_pack("{s:s, s:s?, s:s, s:o}", "version", VG_VERSION, "node",
                               own_name(doctor), "result", results[worst].word, "checks", list);
     (void)json_dumpf(whole, out, JSON_INDENT(2) | JSON_PRESERVE_ORDER);

@@ -62,8 +62,7 @@ long doctor_read_number(const struct doctor *doctor, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(path, sizeof(path), format, arguments);
     va_end(arguments);
-    if (!doctor_read(doctor, text, sizeof(text), "%s", path))
-        return -1;
+    (void)doctor_read(doctor, text, sizeof(text), "%s", path);
     return number_next(&rest, 10, &number) && number <= LONG_MAX ? (long)number : -1;
 }
 
@@ -118,15 +117,12 @@ bool doctor_mentions(const struct doctor *doctor, const char *directory, const c
                      char found[static DOCTOR_PATH_MAX])
 {
     DIR *listing = opendir(doctor_locate(doctor, directory).text);
+    const struct dirent *entry;
     bool mentions = false;
 
     if (listing == NULL)
         return false;
-    for (unsigned files = 0; files < FILES_MAX && !mentions; files++) {
-        const struct dirent *entry = readdir(listing);
-
-        if (entry == NULL)
-            break;
+    for (unsigned i = 0; i < FILES_MAX && !mentions && (entry = readdir(listing)) != NULL; i++) {
         (void)snprintf(found, DOCTOR_PATH_MAX, "%s/%s", directory, entry->d_name);
         mentions = entry->d_name[0] != '.' && doctor_file_mentions(doctor, found, word);
     }

@@ -30,8 +30,7 @@ static uint64_t read_capabilities(const struct doctor *doctor, const char *set)
 {
     char text[DOCTOR_FILE_MAX];
 
-    if (!doctor_read(doctor, text, sizeof(text), "/proc/self/status"))
-        return 0;
+    (void)doctor_read(doctor, text, sizeof(text), "/proc/self/status");
     const char *at = strstr(text, set);
     return at == NULL ? 0 : (uint64_t)number_leading(at + strlen(set) + 1, 16);
 }

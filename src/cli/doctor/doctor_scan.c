@@ -8,6 +8,7 @@
 #include "doctor.h"
 
 #include "common/clock.h"
+#include "common/fd.h"
 #include "conf/endpoint.h"
 #include "host/packet.h"
 #include "host/sender.h"
@@ -21,7 +22,6 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #define LISTEN_MS    2200 /* VRRP and CARP advertise every second by default */
 #define ICMP_WAIT_MS 800  /* enough for ICMP errors */
@@ -114,7 +114,6 @@ static void open_probe(struct session *session, unsigned node, unsigned path)
     const unsigned index = session->probe_count++;
     union endpoint address;
     const socklen_t length = endpoint_fill(peer, doctor->conf.port, &address);
-    const int on = 1;
     const int fd = socket(peer->family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 
     session->probes[index] = (struct probe){peer, &doctor->scan.reach[node][path], false};
@@ -123,9 +122,9 @@ static void open_probe(struct session *session, unsigned node, unsigned path)
         return;
     bind_own(doctor, fd, &doctor->conf.nodes[node], path);
     if (peer->family == AF_INET)
-        (void)setsockopt(fd, IPPROTO_IP, IP_RECVERR, &on, sizeof(on));
+        (void)fd_set_option(fd, IPPROTO_IP, IP_RECVERR, 1);
     else
-        (void)setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &on, sizeof(on));
+        (void)fd_set_option(fd, IPPROTO_IPV6, IPV6_RECVERR, 1);
     if (connect(fd, &address.any, length) < 0)
         *session->probes[index].reach = reach_of_errno(errno);
     else
@@ -458,6 +457,5 @@ void doctor_scan_network(struct doctor *doctor)
     detect_proxy(&session);
     doctor_arp_find_filtered_hosts(doctor, session.fds[LISTENER_ARP].fd);
     for (unsigned i = 0; i < LISTENER_COUNT + session.probe_count; i++)
-        if (session.fds[i].fd >= 0)
-            (void)close(session.fds[i].fd);
+        fd_close(&session.fds[i].fd);
 }

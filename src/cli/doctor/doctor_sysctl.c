@@ -336,8 +336,7 @@ bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip 
 {
     char table[DOCTOR_FILE_MAX];
 
-    if (!doctor_read(doctor, table, sizeof(table), "/proc/net/ip_vs"))
-        return false;
+    (void)doctor_read(doctor, table, sizeof(table), "/proc/net/ip_vs");
     for (const char *at = strchr(table, '\n'); at != NULL; at = strchr(at + 1, '\n')) {
         struct conf_address address;
 

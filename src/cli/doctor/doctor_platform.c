@@ -152,13 +152,6 @@ static const struct {
     {"OpenStack", "OpenStack", "Add the VIP and its MAC address to allowed-address-pairs"},
 };
 
-/* Returns whether a standby has reached the VIP, which proves that its virtual MAC address
- * works. */
-static bool is_verified(const struct doctor *doctor, const struct conf_vip *vip)
-{
-    return snapshot_vip(doctor->status, vip->name)->verified_by.count > 0;
-}
-
 static void check_interface(const struct doctor *doctor, const struct conf_vip *vip,
                             struct doctor_line *line)
 {
@@ -227,7 +220,8 @@ void doctor_mac(const struct doctor *doctor, struct doctor_line *line)
         any = true;
         check_interface(doctor, vip, line);
         check_replies(doctor, vip, line);
-        if (!is_verified(doctor, vip))
+        /* A standby that has reached the VIP proves that its virtual MAC address works. */
+        if (snapshot_vip(doctor->status, vip->name)->verified_by.count == 0)
             unverified = vip;
     }
     if (!any) {

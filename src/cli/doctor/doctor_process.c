@@ -73,9 +73,7 @@ static struct search find_named(const struct doctor *doctor, const char *const *
 
 long doctor_find_process(const struct doctor *doctor, const char *name)
 {
-    const char *const names[] = {name, NULL};
-
-    return find_named(doctor, names).pid;
+    return find_named(doctor, (const char *const[]){name, NULL}).pid;
 }
 
 const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)

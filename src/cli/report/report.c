@@ -26,12 +26,17 @@ static void print_title(FILE *out, const char *title)
     (void)fprintf(out, "\n=== %s\n\n", title);
 }
 
-static void print_system(FILE *out)
+static void print_head(FILE *out)
 {
     FILE *file = fopen("/etc/os-release", "re");
     struct utsname names;
     char line[256];
 
+    (void)fprintf(
+        out,
+        "vipgossip report, created %.19sZ. Keys, passwords and program arguments are " SECRET_HIDDEN
+        ".\n\nvipgossip  %s\n",
+        clock_utc_text(clock_wall_ms()).text, VG_VERSION);
     if (uname(&names) == 0)
         (void)fprintf(out, "host       %s, Linux %s, %s\n", names.nodename, names.release,
                       names.machine);
@@ -40,16 +45,6 @@ static void print_system(FILE *out)
             (void)fprintf(out, "system     %s", line + 12);
     if (file != NULL)
         (void)fclose(file);
-}
-
-static void print_head(FILE *out)
-{
-    (void)fprintf(
-        out,
-        "vipgossip report, created %.19sZ. Keys, passwords and program arguments are " SECRET_HIDDEN
-        ".\n\nvipgossip  %s\n",
-        clock_utc_text(clock_wall_ms()).text, VG_VERSION);
-    print_system(out);
 }
 
 /* Prints "; drained for web, mail", or nothing for an empty list. */

@@ -107,15 +107,6 @@ static void note_script(struct plan *plan, const struct statement *server,
              script->words[0]);
 }
 
-static void note_servers(struct plan *plan, const struct statement *section,
-                         struct noted_ports *ports)
-{
-    EACH_STATEMENT (server, section, "real_server") {
-        note_script(plan, server, find_child(server, "notify_down "), ports);
-        note_script(plan, server, find_child(section, "quorum_down "), ports);
-    }
-}
-
 static void note_balancing(struct plan *plan, const struct statement *section)
 {
     struct note what = {.severity = NOTE_REVIEW, .place = section->place};
@@ -146,8 +137,12 @@ void plan_balancer(struct plan *plan)
 
         if (first == NULL)
             first = find_child(root, "virtual_server virtual_server_group local_address_group ");
-        EACH_STATEMENT (one, root, "virtual_server")
-            note_servers(plan, one, &ports);
+        EACH_STATEMENT (section, root, "virtual_server") {
+            EACH_STATEMENT (server, section, "real_server") {
+                note_script(plan, server, find_child(server, "notify_down "), &ports);
+                note_script(plan, server, find_child(section, "quorum_down "), &ports);
+            }
+        }
     }
     if (first != NULL)
         note_balancing(plan, first);

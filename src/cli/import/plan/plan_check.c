@@ -111,9 +111,7 @@ static void read_timing(struct plan *plan, const struct tracked *script, struct 
     struct value_variable variable;
 
     ret->interval_ms = value_ms(plan->arena, seconds, TRACK_INTERVAL_MS);
-    ret->timeout_ms = script->timeout_ms;
-    if (ret->timeout_ms == 0)
-        ret->timeout_ms = ret->interval_ms;
+    ret->timeout_ms = script->timeout_ms != 0 ? script->timeout_ms : ret->interval_ms;
     ret->rise = script->rise;
     ret->fall = script->fall;
     ret->rises_at_start = script->init_fail;

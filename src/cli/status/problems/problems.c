@@ -196,15 +196,10 @@ static void report_notify_fault(const struct view *view, const struct snapshot_n
     if (!fault->started) {
         problems_remedy(view, "fix the cause, then %s to repeat the call", restart.text);
         problems_refer(view, "; ", view->self, " to see the fix");
-    } else if (view->facts->container) {
-        problems_remedy(view,
-                        "make the script work without privileges, because `user` has no effect in "
-                        "a container; then %s",
-                        restart.text);
-    } else if (view->facts->lacks_units) {
-        problems_remedy(view,
-                        "make the script work without privileges, because `user` needs vipgossip's "
-                        "systemd units; then %s",
+    } else if (view->facts->container || view->facts->lacks_units) {
+        problems_remedy(view, "make the script work without privileges, because `user` %s; then %s",
+                        view->facts->container ? "has no effect in a container"
+                                               : "needs vipgossip's systemd units",
                         restart.text);
     } else {
         problems_remedy(view, "run '" SCRIPT_ENABLE "' on %s, then %s to repeat the call",
@@ -318,7 +313,8 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
         problems_find_health(&view, node);
     problems_find_duplicate(&view);
     problems_each_vip(&view, problems_find_vip);
-    problems_find_mistakes(&view);
+    EACH_MISTAKE (mistake, facts)
+        problems_find_mistake(&view, mistake);
     EACH_NODE (node, facts)
         problems_find_node(&view, node);
     for (size_t i = 0; i < facts->refuses_count; i++) {

@@ -14,7 +14,6 @@
 #include "status/peer.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 static struct snapshot_list find_mismatched(const struct view *view)
@@ -84,21 +83,18 @@ void problems_advise_unreachable_peer(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
     const int port = (int)facts->port;
-    char cause[192];
+    const struct advice_text cause =
+        facts->counters.beacons_dropped > 0
+            ? advice_format("give all nodes the same cluster key and name (a host with another key "
+                            "or name was heard), and allow UDP port %d",
+                            port)
+            : advice_format("allow UDP port %d in the firewalls of both hosts, and compare their "
+                            "cluster key and name",
+                            port);
 
-    if (facts->counters.beacons_dropped > 0)
-        (void)snprintf(cause, sizeof(cause),
-                       "give all nodes the same cluster key and name (a host with another key or "
-                       "name was heard), and allow UDP port %d",
-                       port);
-    else
-        (void)snprintf(cause, sizeof(cause),
-                       "allow UDP port %d in the firewalls of both hosts, and compare their "
-                       "cluster key and name",
-                       port);
     problems_remedy(
         view, "if that host is a node, leave the address on it: %s. Otherwise, " FOREIGN_REMEDY,
-        cause, advice_configuration(facts));
+        cause.text, advice_configuration(facts));
     problems_suspect_key(view);
     problems_refer(view, "; ", view->self, " for more");
 }
@@ -298,25 +294,23 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
     const bool is_here = view->facts->recent_stalls >= SILENCES_MANY;
     const bool has_moved = vip->moves >= SILENCES_MANY;
     const char *node = is_here ? view->self : is_known ? silence->node : find_unstable_node(view);
-    char text[256];
+    const struct advice_text text =
+        has_moved ? advice_format("VIP %s has moved %" PRId64 " times in %s", vip->name, vip->moves,
+                                  duration_from_ms(vip->moves_ms).text)
+                  : advice_format("VIP %s is flapping", vip->name);
 
     if (!vip->flapping)
         return;
-    if (has_moved)
-        (void)snprintf(text, sizeof(text), "VIP %s has moved %" PRId64 " times in %s", vip->name,
-                       vip->moves, duration_from_ms(vip->moves_ms).text);
-    else
-        (void)snprintf(text, sizeof(text), "VIP %s is flapping", vip->name);
     /* A node that hears nobody may itself be the one that falls silent. */
     if (node != NULL && (has_moved || is_known) && !problems_hears_no_peer(view->facts)) {
-        problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text, node,
+        problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text.text, node,
                      is_here ? "stalling" : "falling silent");
         problems_remedy(view, "%s%s, then check its load ('uptime')%s, and %s",
                         pauses_advise_locking(view->facts, node).text,
                         advice_run(view->facts, RUN_TOOL("drain"), node).text,
                         is_here ? "" : " and network", pauses_advise(view->facts, vip).text);
     } else {
-        problems_add(view, WARNING("vip_flapping"), "%s", text);
+        problems_add(view, WARNING("vip_flapping"), "%s", text.text);
         problems_remedy(view, "%s to see the reason for each change",
                         advice_run(view->facts, RUN_TOOL("events"), view->self).text);
     }

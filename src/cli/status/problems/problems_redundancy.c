@@ -8,8 +8,6 @@
 #include "shared/duration.h"
 #include "status/peer.h"
 
-#include <stdio.h>
-
 static const char *join_key(const struct view *view)
 {
     return view->facts->environment ? "VIPGOSSIP_JOIN" : "`join`";
@@ -60,9 +58,9 @@ static bool find_missing_join(const struct view *view)
     return true;
 }
 
-static struct advice_text advise_single_node(const struct view *view)
+static struct advice_text advise_single_node(const struct view *view, const char *intention)
 {
-    return advice_format("set %s, and %s",
+    return advice_format("if %s is intended, set %s, and %s", intention,
                          view->facts->environment ? "VIPGOSSIP_MIN_NODES=1" : "min_nodes = 1",
                          advice_apply(view->facts, view->self).text);
 }
@@ -111,19 +109,18 @@ static void remedy_shortage(const struct view *view, const struct snapshot_vip *
 static void report_too_few(const struct view *view, int live)
 {
     const int wanted = (int)view->facts->min_nodes;
-    char otherwise[sizeof(struct advice_text) + 64] = "if fewer are intended, lower min_nodes";
+    struct advice_text otherwise = {"if fewer are intended, lower min_nodes"};
 
     if (live == 1) {
         problems_add(view, WARNING("too_few_nodes"),
                      "%s is the only live node, so no failover is possible (min_nodes is %d)",
                      view->self, wanted);
-        (void)snprintf(otherwise, sizeof(otherwise), "if a single node is intended, %s",
-                       advise_single_node(view).text);
+        otherwise = advise_single_node(view, "a single node");
     } else {
         problems_add(view, WARNING("too_few_nodes"), "only %d nodes are alive (min_nodes is %d)",
                      live, wanted);
     }
-    remedy_shortage(view, NULL, otherwise);
+    remedy_shortage(view, NULL, otherwise.text);
     problems_suspect_key(view);
 }
 
@@ -153,8 +150,7 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
         (!lacks_task && vip->no_standby_ms < GRACE_MS))
         return;
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
-    const struct advice_text otherwise =
-        advice_format("if no standby is intended, %s", advise_single_node(view).text);
+    const struct advice_text otherwise = advise_single_node(view, "no standby");
 
     problems_add(view, WARNING("no_standby"), "VIP %s has no standby: %s", vip->name,
                  snapshot_text_or(vip->verdict_reason, "no node could take it over"));

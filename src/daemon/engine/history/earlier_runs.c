@@ -30,14 +30,11 @@ static const char *find_field(struct cursor cursor, const char *key, char ret[st
     return ret;
 }
 
-static void read_holder(struct earlier_runs *runs, struct cursor event)
+static void read_holder(struct earlier_runs *runs, struct cursor event, int vip)
 {
     const char *self = runs->conf->nodes[runs->self].name;
     char text[FIELD_MAX];
-    const int vip = conf_vip_index(runs->conf, find_field(event, "vip", text));
 
-    if (vip < 0 || text[0] == '\0')
-        return;
     runs->in_use |= UINT32_C(1) << vip;
     if (strcmp(find_field(event, "from", text), self) == 0 || runs->held[vip] == UINT32_MAX)
         runs->held[vip] = runs->count; /* a reload that removes a VIP records no move */
@@ -45,14 +42,11 @@ static void read_holder(struct earlier_runs *runs, struct cursor event)
         runs->held[vip] = UINT32_MAX; /* until the run ended */
 }
 
-static void read_verdict(struct earlier_runs *runs, struct cursor event)
+static void read_verdict(struct earlier_runs *runs, struct cursor event, int vip)
 {
     char text[FIELD_MAX];
     char time[FIELD_MAX];
-    const int vip = conf_vip_index(runs->conf, find_field(event, "vip", text));
 
-    if (vip < 0 || text[0] == '\0')
-        return;
     if (strcmp(find_field(event, "to", text), "unused") == 0)
         runs->in_use &= ~(UINT32_C(1) << vip);
     if (strcmp(text, "down") == 0)
@@ -77,13 +71,15 @@ void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t leng
 {
     const struct cursor cursor = cursor_of((const uint8_t *)event, length);
     char text[FIELD_MAX];
+    const int vip = conf_vip_index(runs->conf, find_field(cursor, "vip", text));
+    const bool has_vip = vip >= 0 && text[0] != '\0';
 
     runs->count++;
     runs->unsent = conf_vips(runs->conf);
-    if (strcmp(find_field(cursor, "kind", text), "holder") == 0)
-        read_holder(runs, cursor);
-    else if (strcmp(text, "verdict") == 0)
-        read_verdict(runs, cursor);
+    if (strcmp(find_field(cursor, "kind", text), "holder") == 0 && has_vip)
+        read_holder(runs, cursor, vip);
+    else if (strcmp(text, "verdict") == 0 && has_vip)
+        read_verdict(runs, cursor, vip);
     else if (strcmp(text, "daemon") == 0)
         read_daemon(runs, cursor);
 }

@@ -92,28 +92,30 @@ static void call_for_check(struct engine *engine, const struct change *change, c
     }
 }
 
-static void complete_call(const struct engine *engine, const struct change *change,
-                          struct ipc_hook_call *call)
+static struct ipc_hook_call *describe_change(const struct engine *engine,
+                                             const struct change *change, const char *reason)
 {
-    const bool holds = engine_vip(engine, change->vip).state == VIP_HOLDING;
+    const struct vip_view view = engine_vip(engine, change->vip);
+    struct ipc_hook_call *call = hook_event_of_change(change, &engine->conf, view.holder, reason);
 
-    call->is_routine = is_routine(engine, change, (enum ipc_hook_event)call->event);
-    ipc_text_set(call->service, sizeof call->service, service_of(engine, change->vip, holds));
+    if (call != NULL) {
+        call->is_routine = is_routine(engine, change, (enum ipc_hook_event)call->event);
+        ipc_text_set(call->service, sizeof call->service,
+                     service_of(engine, change->vip, view.state == VIP_HOLDING));
+    }
+    return call;
 }
 
 static void call_for_vip(struct engine *engine, const struct change *change, const char *reason)
 {
-    const struct vip_view view = engine_vip(engine, change->vip);
-    const bool has_hook = engine->conf.hook.count > 0;
     /* Every node logs an address conflict, but only the holder calls the hook. */
-    struct ipc_hook_call *call =
-        change->type != CHANGE_CONFLICT || view.state == VIP_HOLDING
-            ? hook_event_of_change(change, &engine->conf, view.holder, reason)
-            : NULL;
+    if (change->type == CHANGE_CONFLICT && engine_vip(engine, change->vip).state != VIP_HOLDING)
+        return;
+    const bool has_hook = engine->conf.hook.count > 0;
+    struct ipc_hook_call *call = describe_change(engine, change, reason);
 
     if (call == NULL)
         return;
-    complete_call(engine, change, call);
     if (has_hook && call->event == IPC_EVENT_HOLDING) {
         assignment_begin(&engine->hooks.assignments[change->vip],
                          assignment_subject(&engine->conf, &engine->core_config, change->vip),
@@ -139,13 +141,7 @@ static const char *explain_state(const struct engine *engine, const struct chang
 
 struct ipc_hook_call *hook_calls_describe(const struct engine *engine, const struct change *change)
 {
-    const struct vip_view view = engine_vip(engine, change->vip);
-    struct ipc_hook_call *call =
-        hook_event_of_change(change, &engine->conf, view.holder, explain_state(engine, change));
-
-    if (call != NULL)
-        complete_call(engine, change, call);
-    return call;
+    return describe_change(engine, change, explain_state(engine, change));
 }
 
 static void note_member(struct engine *engine, uint8_t node);

@@ -125,21 +125,16 @@ static void pack_checks(const struct engine *engine, struct pack *pack)
     pack_end(pack);
 }
 
-static const char *why_not_saved(int error)
-{
-    return error == ETIMEDOUT ? "the disk did not respond in time" : text_error(error);
-}
-
 static void pack_drain(const struct engine *engine, struct pack *pack)
 {
-    bool failed = engine->links.state.error != 0;
+    const int error = engine->links.state.error;
+    const char *why = error == ETIMEDOUT ? "the disk did not respond in time" : text_error(error);
 
     pack_key_map(pack, STATUS_KEY(top, drain));
     pack_key_bool(pack, STATUS_KEY(drain, node), engine->requests.drain.node);
     status_pack_vip_names(engine, pack, STATUS_KEY(drain, vips), engine->requests.drain.vips);
-    pack_key_bool_if(pack, STATUS_KEY(drain, kept), !engine->links.state.is_pending, !failed);
-    pack_key_text(pack, STATUS_KEY(drain, error),
-                  failed ? why_not_saved(engine->links.state.error) : NULL);
+    pack_key_bool_if(pack, STATUS_KEY(drain, kept), !engine->links.state.is_pending, error == 0);
+    pack_key_text(pack, STATUS_KEY(drain, error), error != 0 ? why : NULL);
     pack_end(pack);
 }
 

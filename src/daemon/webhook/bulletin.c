@@ -129,24 +129,18 @@ static unsigned write_names(const struct draft *draft, const struct item *first,
                             char ret[static BULLETIN_TEXT_MAX])
 {
     char name[IPC_HOOK_NAME_MAX];
-    unsigned named = 0;
-    unsigned more = 0;
+    unsigned count = 0;
 
     ret[0] = '\0';
-    for (const struct item *item = first; item < draft->items + draft->count; item++) {
-        if (!share_sentence(draft, first, item))
-            continue;
-        if (named == NAMES_SHOWN_MAX) {
-            more++;
-            continue;
-        }
-        (void)buffer_append_or_mark(
-            ret, BULLETIN_TEXT_MAX, "%s%s", named++ > 0 ? ", " : "",
-            ipc_hook_call_name(item->subject->name, item->subject->service, name));
-    }
-    if (more > 0)
-        (void)buffer_append_or_mark(ret, BULLETIN_TEXT_MAX, " and %u more", more);
-    return named + more;
+    for (const struct item *item = first; item < draft->items + draft->count; item++)
+        if (share_sentence(draft, first, item) && ++count <= NAMES_SHOWN_MAX)
+            (void)buffer_append_or_mark(
+                ret, BULLETIN_TEXT_MAX, "%s%s", count > 1 ? ", " : "",
+                ipc_hook_call_name(item->subject->name, item->subject->service, name));
+    if (count > NAMES_SHOWN_MAX)
+        (void)buffer_append_or_mark(ret, BULLETIN_TEXT_MAX, " and %u more",
+                                    count - NAMES_SHOWN_MAX);
+    return count;
 }
 
 static void write_sentence(const struct draft *draft, const struct item *first)
@@ -305,21 +299,15 @@ bool bulletin_is_test(const struct bulletin *bulletin)
     return strcmp(bulletin->first.event, TEST_EVENT) == 0;
 }
 
-static void update_fact(struct fact *fact, const struct ipc_situation *now)
-{
-    const struct ipc_subject *vip = ipc_find_subject(now, SUBJECT_VIP, fact->vip);
-
-    if (strcmp(fact->event, "holding") == 0 && vip != NULL && strcmp(vip->holder, now->self) != 0)
-        fact->event = "held";
-}
-
 void bulletin_update(struct bulletin *bulletin, const struct ipc_situation *now)
 {
     for (size_t i = 0; i <= bulletin->other_count; i++) {
         struct fact *fact = i == 0 ? &bulletin->first : &bulletin->others[i - 1];
+        const struct ipc_subject *vip = ipc_find_subject(now, SUBJECT_VIP, fact->vip);
 
-        if (bulletin->is_overdue || fact->is_first_hold)
-            update_fact(fact, now);
+        if ((bulletin->is_overdue || fact->is_first_hold) && strcmp(fact->event, "holding") == 0 &&
+            vip != NULL && strcmp(vip->holder, now->self) != 0)
+            fact->event = "held";
     }
 }
 

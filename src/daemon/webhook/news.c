@@ -21,15 +21,10 @@ struct items {
     struct item list[NEWS_TOPICS_MAX * STORIES_PER_TOPIC * ITEMS_PER_STORY];
 };
 
-static bool is_about(const struct ipc_subject *subject, unsigned kind, const char *name)
-{
-    return subject->kind == kind && strcmp(subject->name, name) == 0;
-}
-
 struct topic *news_topic(struct news *news, enum subject_kind kind, const char *name)
 {
     for (unsigned i = 0; i < news->count; i++)
-        if (is_about(&news->topics[i].subject, kind, name))
+        if (news->topics[i].subject.kind == kind && strcmp(news->topics[i].subject.name, name) == 0)
             return &news->topics[i];
     if (news->count == NEWS_TOPICS_MAX)
         return NULL;

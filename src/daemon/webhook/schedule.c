@@ -217,13 +217,11 @@ static bool contact_flaps(const struct news *news)
  * it. Its peers may stay away for days, and "down" must not remain the last word. */
 static bool has_recovered_alone(const struct topic *topic, const struct ipc_situation *now)
 {
-    if (topic->reported != CONDITION_DOWN || topic->seen != CONDITION_UNKNOWN ||
-        strcmp(topic->subject.holder, now->self) != 0)
-        return false;
-    for (unsigned i = 0; i < now->count; i++)
-        if (now->subjects[i].kind == SUBJECT_CONTACT)
-            return now->subjects[i].condition == CONDITION_IMPAIRED;
-    return false;
+    const struct ipc_subject *contact = ipc_find_subject(now, SUBJECT_CONTACT, now->self);
+
+    return topic->reported == CONDITION_DOWN && topic->seen == CONDITION_UNKNOWN &&
+           strcmp(topic->subject.holder, now->self) == 0 && contact != NULL &&
+           contact->condition == CONDITION_IMPAIRED;
 }
 
 struct plan schedule_next(const struct news *news, const struct topic *topic,

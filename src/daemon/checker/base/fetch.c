@@ -20,7 +20,6 @@
 #define HEADERS_BYTES_MAX (16 * 1024)
 
 struct fetcher {
-    uv_loop_t *loop;
     uv_timer_t timer;
     CURLM *multi;
     unsigned abandoned; /* cancelled requests that are still waiting for a name lookup */
@@ -136,7 +135,7 @@ static uv_poll_t *watch_socket(struct fetcher *fetcher, curl_socket_t socket)
 {
     uv_poll_t *watched = calloc(1, sizeof(*watched));
 
-    if (watched == NULL || uv_poll_init_socket(fetcher->loop, watched, socket) != 0) {
+    if (watched == NULL || uv_poll_init_socket(fetcher->timer.loop, watched, socket) != 0) {
         free(watched);
         return NULL;
     }
@@ -253,7 +252,6 @@ struct fetcher *fetcher_new(uv_loop_t *loop)
         free(fetcher);
         return NULL;
     }
-    fetcher->loop = loop;
     (void)uv_timer_init(loop, &fetcher->timer);
     fetcher->timer.data = fetcher;
     (void)curl_multi_setopt(fetcher->multi, CURLMOPT_SOCKETFUNCTION, on_socket_wanted);

@@ -69,11 +69,7 @@ static void try_next_address(struct run *run)
         return;
     }
     run->next = address->ai_next;
-    run->error = uv_tcp_init(run->task->loop, &run->socket);
-    if (run->error != 0) {
-        finish_run(run);
-        return;
-    }
+    (void)uv_tcp_init(run->task->loop, &run->socket); /* opens no socket yet, so cannot fail */
     run->has_socket = true;
     run->socket.data = run;
     run->error = uv_tcp_connect(&run->connect, &run->socket, address->ai_addr, on_connected);

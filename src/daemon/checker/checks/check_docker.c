@@ -88,18 +88,19 @@ static void send_request(struct task *task, const char *path, fetch_done *done)
 }
 
 /* Reports the swarm to vipgossip-engine, once it is known whether this node is in one. */
-static void report_swarm(const struct task *task, struct ipc_swarm *swarm)
+static void report_swarm(const struct task *task, bool with_nodes)
 {
     const struct docker_state *engine = task->state;
+    struct ipc_swarm swarm = with_nodes ? engine->swarm : (struct ipc_swarm){.is_current = 0};
 
-    swarm->type = IPC_CHECKER_SWARM;
-    swarm->generation = task->generation;
-    ipc_text_set(swarm->check, sizeof(swarm->check), task->check->name);
-    swarm->own_key = engine->node_key;
-    swarm->manager_count = engine->node_key != 0 ? engine->manager_count : 0;
-    memcpy(swarm->managers, engine->managers, sizeof(swarm->managers));
+    swarm.type = IPC_CHECKER_SWARM;
+    swarm.generation = task->setup->generation;
+    ipc_text_set(swarm.check, sizeof(swarm.check), task->check->name);
+    swarm.own_key = engine->node_key;
+    swarm.manager_count = engine->node_key != 0 ? engine->manager_count : 0;
+    memcpy(swarm.managers, engine->managers, sizeof(swarm.managers));
     if (task->reports_swarm && engine->knows_membership)
-        (void)ipc_send(task->all->engine, swarm);
+        (void)ipc_send(task->all->engine, &swarm);
 }
 
 /* Fails the run. The next run requests /info, as the node may be in another swarm by then. */
@@ -109,7 +110,7 @@ static void fail_run(struct task *task, const char *sentence, const char *more)
 
     engine->runs_since_info = 0;
     engine->is_manager = false;
-    report_swarm(task, &(struct ipc_swarm){.is_current = 0});
+    report_swarm(task, false);
     task_done(task, IPC_OUTCOME_FAILED, "%s%s%s", sentence, more[0] != '\0' ? ": " : "", more);
 }
 
@@ -123,10 +124,7 @@ static void end_run(struct task *task)
     if (engine->fingerprint != engine->last_fingerprint)
         engine->runs_since_info = 0; /* the state may have changed since /info */
     engine->last_fingerprint = engine->fingerprint;
-    if (is_manager && !lacks_nodes)
-        report_swarm(task, &engine->swarm);
-    else
-        report_swarm(task, &(struct ipc_swarm){.is_current = 0});
+    report_swarm(task, is_manager && !lacks_nodes);
     task_done(task, engine->outcome, "%s%s%s", engine->detail,
               lacks_nodes ? NODES_UNKNOWN_TEXT : "", lacks_nodes ? engine->nodes_error : "");
 }
@@ -306,7 +304,7 @@ static void end_without_info(struct task *task, const char *why)
         return;
     }
     engine->runs_since_info = 0;
-    report_swarm(task, &(struct ipc_swarm){.is_current = 0});
+    report_swarm(task, false);
     task_done(task, task->timeout_outcome, "%s; %s",
               engine->is_manager ? "swarm manager is up" : "swarm active", why);
 }
@@ -429,7 +427,7 @@ static void stop(struct task *task)
     struct docker_state *engine = task->state;
 
     engine->runs_since_info = 0;
-    report_swarm(task, &(struct ipc_swarm){.is_current = 0});
+    report_swarm(task, false);
     fetch_stop(task->run);
 }
 

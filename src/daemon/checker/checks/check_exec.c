@@ -33,7 +33,8 @@ static bool is_delegated(const struct task *task)
 /* The hint leaves little room for the program's message, and a container cannot follow it. */
 static bool needs_hint(const struct task *task)
 {
-    return task->check->user.count > 0 && !task->is_in_container && !delegate_is_enabled();
+    return task->check->user.count > 0 && (task->setup->deployment & IPC_IN_CONTAINER) == 0 &&
+           !delegate_is_enabled();
 }
 
 static void report_exit(struct task *task, bool is_ping)
@@ -145,7 +146,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 static void start(struct task *task)
 {
     struct script_request request = {.user = conf_word(task->conf, &task->check->user, 0),
-                                     .node = task->node};
+                                     .node = task->conf->nodes[task->setup->self].name};
     char node[NAME_TEXT];
     char check[NAME_TEXT];
     const char *const environment[] = {search_path, node, check, NULL};
@@ -160,7 +161,7 @@ static void start(struct task *task)
     }
     (void)conf_arguments(task->conf, &task->check->target, request.arguments);
     delegate_prepare(&request, &plan);
-    (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", task->node);
+    (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", request.node);
     (void)snprintf(check, sizeof(check), "VIPGOSSIP_CHECK=%s", task->check->name);
     const int error = task_spawn(task, &plan);
     if (error != 0)

@@ -83,7 +83,7 @@ void task_report(struct task *task, enum ipc_outcome outcome, const char *detail
     struct ipc_result result = {.type = IPC_CHECKER_RESULT,
                                 .is_global = task->is_global,
                                 .outcome = apply_start_period(task, outcome),
-                                .generation = task->generation};
+                                .generation = task->setup->generation};
 
     ipc_text_set(result.check, sizeof(result.check), task->check->name);
     ipc_text_set(result.detail, sizeof(result.detail), detail);

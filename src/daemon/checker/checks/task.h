@@ -25,11 +25,9 @@ struct task_kind {
 
 struct task {
     uv_loop_t *loop;
+    const struct ipc_setup *setup;
     const struct conf *conf; /* for conf_word() */
     const struct conf_check *check;
-    const char *node;    /* this node's name */
-    uint32_t generation; /* of `conf` */
-    bool is_in_container;
     const struct tasks *all;
     const struct task_kind *kind;
     uv_timer_t due;

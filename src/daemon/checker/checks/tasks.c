@@ -84,11 +84,9 @@ void tasks_end(struct tasks *tasks)
 static void configure(const struct tasks *tasks, struct task *task, const struct ipc_setup *setup,
                       unsigned check)
 {
+    task->setup = setup;
     task->conf = &setup->conf;
     task->check = &setup->conf.checks[check];
-    task->node = setup->conf.nodes[setup->self].name;
-    task->generation = setup->generation;
-    task->is_in_container = (setup->deployment & IPC_IN_CONTAINER) != 0;
     task->all = tasks;
     if (task->kind->configure != NULL)
         task->kind->configure(task);

@@ -112,7 +112,7 @@ static void start(struct task *task)
     check_state->view->changed = on_change;
     check_state->view->arg = task;
     task_set_timeout_result(task, IPC_OUTCOME_ERROR, DOCKER_HANGS_TEXT, task_timeout_ms(task));
-    view_refresh(check_state->view, task->check->interval_ns);
+    watch_ping(&check_state->view->subscriber, task->check->interval_ns);
 }
 
 static void stop(struct task *task)

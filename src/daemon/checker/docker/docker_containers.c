@@ -35,12 +35,10 @@ static bool has_label(const json_t *labels, const char *name)
 
 static bool has_name(const json_t *item, const char *name)
 {
-    const json_t *each;
-    size_t i;
+    const json_t *names = json_object_get(item, "Names");
 
-    json_array_foreach(json_object_get(item, "Names"), i, each)
-    {
-        const char *text = json_string_value(each);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *text = json_string_value(json_array_get(names, i));
 
         if (text != NULL && text[0] == '/' && strcmp(text + 1, name) == 0)
             return true;
@@ -75,10 +73,9 @@ static bool is_global_task(const json_t *item)
 static const char *image_of(const struct container *container)
 {
     const char *id = docker_string(container->facts[CONTAINER_ENTRY], "ImageID");
+    const char *digest = strncmp(id, "sha256:", 7) == 0 ? id + 7 : id;
 
-    if (strncmp(id, "sha256:", 7) == 0)
-        return docker_is_word(id + 7, CONTAINER_ID_SIZE) ? id : "";
-    return docker_is_word(id, CONTAINER_ID_SIZE) ? id : "";
+    return docker_is_word(digest, CONTAINER_ID_SIZE) ? id : "";
 }
 
 static json_t *networks_in(const json_t *item)
@@ -269,11 +266,10 @@ bool containers_apply_list(struct containers *containers, const struct container
 {
     json_t *list = parse_reply(reply);
     const bool is_list = json_is_array(list);
-    json_t *item;
-    size_t i;
 
-    json_array_foreach(list, i, item)
-    {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *item = json_array_get(list, i);
+
         if (!belongs_to_table(containers, item))
             continue;
         containers->is_global = is_global_task(item);
@@ -322,12 +318,10 @@ void containers_free(struct containers *containers)
 void containers_find_similar(struct containers *containers, const char *json, size_t length)
 {
     json_t *list = docker_parse(json, length);
-    const json_t *item;
-    size_t i;
 
     containers->similar[0] = '\0';
-    json_array_foreach(list, i, item)
-    {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *item = json_array_get(list, i);
         const char *service = docker_string(json_object_get(item, "Labels"), LABEL_SWARM_SERVICE);
 
         /* After a boot, only an exited task may show that the service is global. */

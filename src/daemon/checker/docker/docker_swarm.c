@@ -67,10 +67,8 @@ static const char *parse_node(json_t *node, const struct stack *stack, struct ip
                     "Availability", &text) != 0 ||
         index < 0)
         return "malformed reply to /nodes";
-    if (index > UINT32_MAX)
-        index = UINT32_MAX;
-    if ((uint32_t)index > ret->index)
-        ret->index = (uint32_t)index;
+    if (index > ret->index)
+        ret->index = index < UINT32_MAX ? (uint32_t)index : UINT32_MAX;
     if (ret->key_count < SWARM_EXCEPTIONS_MAX)
         ret->keys[ret->key_count++] = nodes_key(id);
     const unsigned availability = availability_of(text);

@@ -12,17 +12,10 @@
 #define LOOKUP_BURST   3
 #define SLOW_LOOKUP_NS (50 * NS_PER_MS)
 
-static void on_timer(uv_timer_t *timer);
-
 static void notify(struct view *view, enum view_cause cause)
 {
     view->changed(view->arg, cause);
     view_look_up(view);
-}
-
-void view_look_up(struct view *view)
-{
-    (void)uv_timer_start(&view->timer, on_timer, 0, 0);
 }
 
 static bool start_request(struct view_request *request, const char *path, fetch_done *done)
@@ -138,6 +131,11 @@ static void on_timer(uv_timer_t *timer)
         (void)uv_timer_start(timer, on_timer, (next_ns - now_ns) / NS_PER_MS + 1, 0);
 }
 
+void view_look_up(struct view *view)
+{
+    (void)uv_timer_start(&view->timer, on_timer, 0, 0);
+}
+
 static bool is_listing(const struct view *view)
 {
     for (unsigned i = 0; i < CONTAINERS_QUERIES; i++)
@@ -225,11 +223,6 @@ const char *view_overdue_request(const struct view *view, uint64_t now_ns)
             return container_fact_name((enum container_fact)__builtin_ctz(due));
     }
     return NULL;
-}
-
-void view_refresh(struct view *view, uint64_t age_max_ns)
-{
-    watch_ping(&view->subscriber, age_max_ns);
 }
 
 struct view *view_new(struct watchers *watchers, const char *endpoint, const char *name)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * A view keeps a table of containers current, for one check or for the pools on one socket.
+ * A view keeps a table of containers current, for one check or for the pools on one socket. Its
+ * owner refreshes it by calling watch_ping() for its subscriber.
  *
  * It lists the containers at first, periodically, and at every refresh while there is no event
  * stream. After an event it looks up only the container concerned, so that a long list delays
@@ -54,9 +55,6 @@ struct view {
 struct view *view_new(struct watchers *watchers, const char *endpoint, const char *name);
 /* Stops all requests. The loop frees the view. Accepts NULL. */
 void view_close(struct view *view);
-
-/* Pings Docker as watch_ping() does, and then lists the containers if that is due. */
-void view_refresh(struct view *view, uint64_t age_max_ns);
 
 /* Returns the name of a request that Docker has left without a reply for too long, or NULL.
  * Inspections do not count, because they block while Docker works on a container. */

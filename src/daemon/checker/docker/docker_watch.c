@@ -3,6 +3,7 @@
 
 #include "common/span.h"
 #include "ipc/pool.h"
+#include "text/buffer.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -93,16 +94,13 @@ static void on_ping(void *arg, const struct fetch_reply *reply)
     const struct docker_text failure = docker_read_ping(&watcher->docker, reply);
 
     watcher->ping = NULL;
-    if (failure.text[0] != '\0') {
+    if (failure.text[0] != '\0')
         detect_deleted_socket(watcher);
-        pass_ping(watcher, failure.text);
-        return;
-    }
-    if (watcher->stream != NULL)
+    else if (watcher->stream != NULL)
         watcher->is_refused = false;
     else
         open_stream(watcher);
-    pass_ping(watcher, NULL);
+    pass_ping(watcher, buffer_or_null(failure.text));
 }
 
 void watch_ping(struct subscriber *subscriber, uint64_t age_max_ns)

@@ -295,7 +295,7 @@ static void refresh_source(struct source *source, uint64_t now_ns)
         return;
     if (!view->subscriber.is_waiting)
         source->waiting_ns = now_ns;
-    view_refresh(view, PING_EVERY_NS / 2);
+    watch_ping(&view->subscriber, PING_EVERY_NS / 2);
 }
 
 static void on_tick(uv_timer_t *timer)

@@ -90,7 +90,7 @@ static bool note_holder(struct engine *engine, const struct change *change, stru
     if (change->from != NODE_NONE) {
         note_loss(engine, change, cause);
     } else if (is_first) {
-        engine->diagnosis.symptoms.series[change->vip].holder = change->to; /* which is no move */
+        symptoms_first_holder(&engine->diagnosis.symptoms, change->vip, change->to);
         return false;
     } else if (move->kind == MOVE_APPARENT && change->to != NODE_NONE &&
                engine->core_config.nodes[change->to].id == move->former) {

@@ -229,6 +229,11 @@ struct episode symptoms_moves(const struct symptoms *symptoms, uint8_t vip, stru
     return lasts && series->moves.count > moves.count ? series->moves : moves;
 }
 
+void symptoms_first_holder(struct symptoms *symptoms, uint8_t vip, uint8_t holder)
+{
+    symptoms->series[vip].holder = holder;
+}
+
 void symptoms_doubt(struct symptoms *symptoms, uint8_t vip, uint8_t holder)
 {
     symptoms->doubts[vip] = (struct doubt){.state = DOUBT_OPEN,

@@ -109,6 +109,8 @@ void symptoms_refused(struct symptoms *symptoms, uint8_t node, enum udp_refusal 
                       struct mono now);
 /* Records a change. The caller must omit moves caused by a drain or a clean shutdown. */
 void symptoms_change(struct symptoms *symptoms, const struct change *change, struct mono now);
+/* Notes the first holder that this node sees, which is no move. */
+void symptoms_first_holder(struct symptoms *symptoms, uint8_t vip, uint8_t holder);
 /* Notes that this node lost the holder while it heard nobody. Call before symptoms_change(). */
 void symptoms_doubt(struct symptoms *symptoms, uint8_t vip, uint8_t holder);
 /* Notes a node's return. If that holder `still_holds`, the moves since then are taken back. */

@@ -115,8 +115,7 @@ SECTIONS = [
      f"swap and a disk of {small_host.DISK_MB_PER_S} MB/s. Without KVM, its processor is emulated. "
      "Each product has a machine of its own, its default timers and no check. The backup writes "
      f"and copies {pressure.BACKUP_MB} MB while a program uses {pressure.USED_MIB} MiB, and "
-     "`vipgossip status` runs every 10 s. The leak grows until the kernel kills the program. In "
-     "the last two rows that machine is the standby, and the client sends pings.",
+     "`vipgossip status` runs every 10 s. The leak grows until the kernel kills the program.",
      [("Memory of the node, with all its libraries", "short_of_memory", "pss_kb", "MiB"),
       ("Failovers during a backup", "short_of_memory", "failovers_backup", ""),
       ("Failovers during a leak", "short_of_memory", "failovers_leak", ""),
@@ -124,8 +123,8 @@ SECTIONS = [
       ("Broken connections in all three", "short_of_memory", "broken_connections", ""),
       ("Major page faults in all three", "short_of_memory", "major_faults", ""),
       ("The engine's longest stall", "short_of_memory", "longest_stall_ms", "ms"),
-      ("Outage when the holder's host dies during a backup", "short_of_memory_standby",
-       "outage_backup_ms", "ms"),
+      ("With that machine as the standby, outage of pings when the holder dies during a backup",
+       "short_of_memory_standby", "outage_backup_ms", "ms"),
       ("The same, at the peak of a leak while the disk is read", "short_of_memory_standby",
        "outage_leak_ms", "ms")]),
     ("Idle cost",

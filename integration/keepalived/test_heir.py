@@ -129,3 +129,28 @@ def test_the_holder_yields_if_keepalived_has_only_failed_over(site, host):
     cluster.assert_no_overlap(VIP, since_ns, beyond_ms=YIELD_MS)
     other.stop()
     site.wait_status(holder, " held by ")
+
+
+@pytest.mark.two_holders("keepalived adds the address before the holder can know")
+@pytest.mark.parametrize("address, keys, more", [
+    pytest.param("fd77::100", {}, "", id="IPv6"),
+    pytest.param(VIP, {"mac": "00:00:5e:00:01:33"}, "use_vmac", id="virtual MAC")])
+@timing.sensitive()
+def test_the_holder_also_yields_if_it_cannot_recognise_an_announcement(make_cluster, address, keys,
+                                                                       more):
+    cluster = make_cluster(2, vip={"web": {"address": [address], **keys}})
+    master = daemon.Keepalived(cluster.net.hosts["n2"], cluster.directory / "keepalived")
+    cluster.closers.append(master.close)
+    master.file.write_text(MASTER.format(addresses=address).replace("state", f"{more}\nstate"))
+    master.start()
+    cluster.wait_holder("n2", address)
+    cluster.start()
+    cluster.wait_until(lambda: "on n2" in cluster["n1"].tool("status").stdout,
+                       "n1 knows where keepalived has the VIP")
+    master.stop()
+    cluster.wait_holder("n1", address)
+    since_ns = time.monotonic_ns()
+    master.start()
+    cluster.wait_holder("n2", address)
+    time.sleep(2)  # the former holder probes again after a second
+    cluster.assert_no_overlap(address, since_ns, beyond_ms=YIELD_MS)

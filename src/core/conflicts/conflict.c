@@ -41,6 +41,9 @@
  * more likely a mistake, which must not get the clients [SPEC R167]. */
 #define TAKE_BACK_NS (10 * NS_PER_M)
 
+/* How long that program's announcement may precede the peer's report of its address. */
+#define ANNOUNCED_NS (10 * NS_PER_S)
+
 /* Does the MAC belong to a node that is alive or was recently? Otherwise it counts as foreign. */
 static bool is_trusted_mac(const struct core *core, uint8_t node, uint64_t mac)
 {
@@ -230,8 +233,10 @@ static void note_heirs(struct core *core, uint8_t vip)
 static void yield_to_occupant(struct core *core, uint8_t vip, uint8_t node)
 {
     struct conflict *conflict = &core->conflicts[vip];
+    const bool may_be_announced = core->config.vips[vip].hides_announcer ||
+                                  is_recent(core->now, conflict->announced, ANNOUNCED_NS);
     if (!own_holds_or_adds(core, vip) || !is_recent(core->now, conflict->occupied, TAKE_BACK_NS) ||
-        !is_recent(core->now, conflict->announced, MAC_TRUST_NS))
+        !may_be_announced)
         return;
     conflict->announced = (struct mono){0};
     claim_answered(core, vip, macs_for_vip(core, node, vip));

@@ -202,6 +202,18 @@ static void test_a_holder_yields_only_once_the_other_host_has_announced_the_vip(
     free(core);
 }
 
+static void test_a_report_is_enough_if_announcements_cannot_be_recognised(void **unused)
+{
+    (void)unused;
+    struct record record = occupant();
+    struct core *core = successor(&record);
+    core->config.vips[0].hides_announcer = true;
+    kernel_says(core, ADDRESS_ADDED, 0);
+    report_copy(core, &record);
+    assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    free(core);
+}
+
 static void test_a_node_that_has_yielded_probes_after_the_other_node_is_gone(void **unused)
 {
     (void)unused;
@@ -289,6 +301,7 @@ int main(void)
         cmocka_unit_test(test_only_a_node_that_would_preempt_the_heir_does_not_wait),
         cmocka_unit_test(test_a_holder_yields_when_keepalived_takes_the_vip_back),
         cmocka_unit_test(test_a_holder_yields_only_once_the_other_host_has_announced_the_vip),
+        cmocka_unit_test(test_a_report_is_enough_if_announcements_cannot_be_recognised),
         cmocka_unit_test(test_a_node_that_has_yielded_probes_after_the_other_node_is_gone),
         cmocka_unit_test(test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip),
         cmocka_unit_test(test_a_holder_keeps_the_vip_after_a_migration_has_ended),

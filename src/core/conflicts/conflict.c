@@ -228,15 +228,17 @@ static void note_heirs(struct core *core, uint8_t vip)
 }
 
 /* Gives the VIP back if keepalived has only failed over. keepalived cannot see a holder, so only
- * this node can end the split brain. A copy that nobody announces must not get the VIP, because the
- * clients would not follow it [SPEC R167]. */
+ * this node can end the split brain. A copy that is known to be unannounced does not get the VIP,
+ * because the clients would not follow it [SPEC R167]. */
 static void yield_to_occupant(struct core *core, uint8_t vip, uint8_t node)
 {
     struct conflict *conflict = &core->conflicts[vip];
-    const bool may_be_announced = core->config.vips[vip].hides_announcer ||
-                                  is_recent(core->now, conflict->announced, ANNOUNCED_NS);
-    if (!own_holds_or_adds(core, vip) || !is_recent(core->now, conflict->occupied, TAKE_BACK_NS) ||
-        !may_be_announced)
+    if (!own_holds_or_adds(core, vip) || !is_recent(core->now, conflict->occupied, TAKE_BACK_NS))
+        return;
+    /* A new report stands in for a hidden announcement. An old one may be of a dead copy. */
+    const bool is_new = (conflict->occupants & BIT(node)) == 0;
+    if (!is_recent(core->now, conflict->announced, ANNOUNCED_NS) &&
+        !(core->config.vips[vip].hides_announcer && is_new))
         return;
     conflict->announced = (struct mono){0};
     claim_answered(core, vip, macs_for_vip(core, node, vip));

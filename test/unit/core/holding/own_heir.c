@@ -202,7 +202,8 @@ static void test_a_holder_yields_only_once_the_other_host_has_announced_the_vip(
     free(core);
 }
 
-static void test_a_report_is_enough_if_announcements_cannot_be_recognised(void **unused)
+/* An IPv6 copy that has failed duplicate address detection stays reported, but answers no probe. */
+static void test_a_new_report_counts_once_if_announcements_cannot_be_recognised(void **unused)
 {
     (void)unused;
     struct record record = occupant();
@@ -211,6 +212,15 @@ static void test_a_report_is_enough_if_announcements_cannot_be_recognised(void *
     kernel_says(core, ADDRESS_ADDED, 0);
     report_copy(core, &record);
     assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    for (int ms = 0; ms < 3000 && !core->arbiters[0].adding; ms += 10) {
+        tick(core, 10 * NS_PER_MS);
+        report_copy(core, &record);
+    }
+    assert_true(core->arbiters[0].adding);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    report_copy(core, &record);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
     free(core);
 }
 
@@ -301,7 +311,7 @@ int main(void)
         cmocka_unit_test(test_only_a_node_that_would_preempt_the_heir_does_not_wait),
         cmocka_unit_test(test_a_holder_yields_when_keepalived_takes_the_vip_back),
         cmocka_unit_test(test_a_holder_yields_only_once_the_other_host_has_announced_the_vip),
-        cmocka_unit_test(test_a_report_is_enough_if_announcements_cannot_be_recognised),
+        cmocka_unit_test(test_a_new_report_counts_once_if_announcements_cannot_be_recognised),
         cmocka_unit_test(test_a_node_that_has_yielded_probes_after_the_other_node_is_gone),
         cmocka_unit_test(test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip),
         cmocka_unit_test(test_a_holder_keeps_the_vip_after_a_migration_has_ended),

@@ -141,7 +141,7 @@ static void drain_errors(struct udp_socket *self)
             enum udp_refusal why = refusal_of(header);
 
             if (why != UDP_REFUSAL_NONE)
-                self->udp->handlers.unreachable(self->udp->handlers.arg, (uint8_t)peer, why);
+                self->udp->handlers.refusal(self->udp->handlers.arg, (uint8_t)peer, why);
         }
     }
 }

@@ -56,7 +56,7 @@ enum udp_refusal {
 
 struct udp_handlers {
     void (*datagram)(void *arg, const uint8_t *bytes, size_t length);
-    void (*unreachable)(void *arg, uint8_t peer, enum udp_refusal why);
+    void (*refusal)(void *arg, uint8_t peer, enum udp_refusal why);
     void *arg;
 };
 

@@ -18,6 +18,10 @@ endif()
 # Without it, stat() and readdir() of a 32-bit program fail on large inode numbers, as on XFS.
 add_compile_definitions(_FILE_OFFSET_BITS=64)
 
+# Only Debian's compilers pass this by default. Without it the .deb would depend on msgpack's
+# library, which no program calls, and which has another name on Debian 13.
+add_link_options(-Wl,--as-needed)
+
 # One source tree, one build: no build path in the binaries, so that two builds are the same.
 if(NOT VG_COVERAGE)
   add_compile_options(-ffile-prefix-map=${CMAKE_SOURCE_DIR}=.)

@@ -12,13 +12,12 @@ function(vg_library NAME)
 endfunction()
 
 # vg_helper(NAME SOURCES file... LINK arrow...)
-# The program libexec/vipgossip-NAME, which links only the shared libraries that it calls.
+# The program libexec/vipgossip-NAME.
 function(vg_helper NAME)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINK" ${ARGN})
   add_executable(vipgossip-${NAME} ${ARG_SOURCES})
   target_compile_definitions(vipgossip-${NAME} PRIVATE _GNU_SOURCE)
   target_link_libraries(vipgossip-${NAME} PRIVATE ${ARG_LINK})
-  target_link_options(vipgossip-${NAME} PRIVATE -Wl,--as-needed)
   set_target_properties(vipgossip-${NAME} PROPERTIES
                         RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/libexec)
   install(TARGETS vipgossip-${NAME} DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/vipgossip)

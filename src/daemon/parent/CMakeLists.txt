@@ -8,7 +8,7 @@ target_compile_definitions(vg_parent PRIVATE VG_VERSION="${PROJECT_VERSION}")
 
 add_executable(vipgossipd main.c)
 target_link_libraries(vipgossipd PRIVATE vg_parent)
-target_link_options(vipgossipd PRIVATE -Wl,--as-needed ${VG_WHOLE_PROGRAM})
+target_link_options(vipgossipd PRIVATE ${VG_WHOLE_PROGRAM})
 target_compile_definitions(vipgossipd PRIVATE _GNU_SOURCE VG_VERSION="${PROJECT_VERSION}")
 set_target_properties(vipgossipd PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 install(TARGETS vipgossipd DESTINATION ${CMAKE_INSTALL_SBINDIR})

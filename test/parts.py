@@ -29,7 +29,7 @@ def as_seen_by(part: str, state: str) -> str:
 
 
 def compiles(compiler: str, includes: list, files: list) -> bool:
-    command = [compiler, "-std=c11", "-fsyntax-only", "-Werror", "-Wcast-qual", "-D_GNU_SOURCE",
+    command = [compiler, "-std=c23", "-fsyntax-only", "-Werror", "-Wcast-qual", "-D_GNU_SOURCE",
                '-DVG_VERSION=""', *(f"-I{path}" for path in includes), *files]
     return subprocess.run(command, check=False).returncode == 0
 

@@ -139,17 +139,12 @@ static struct curl_slist *list_headers(const struct http_request *request)
 
 static CURLcode sign_for_ec2(const struct call *call)
 {
-#if LIBCURL_VERSION_NUM >= 0x074b00
     char scope[CLOUD_ID_MAX + 16];
 
     (void)snprintf(scope, sizeof(scope), "aws:amz:%s:ec2", call->aws.region);
     (void)curl_easy_setopt(call->curl, CURLOPT_USERNAME, call->aws.key_id);
     (void)curl_easy_setopt(call->curl, CURLOPT_PASSWORD, call->aws.secret_key);
     return curl_easy_setopt(call->curl, CURLOPT_AWS_SIGV4, scope);
-#else
-    (void)call;
-    return CURLE_NOT_BUILT_IN;
-#endif
 }
 
 enum outcome http_send(struct call *call, const struct http_request *request,
@@ -166,7 +161,7 @@ enum outcome http_send(struct call *call, const struct http_request *request,
         return http_fail(call, OUTCOME_RETRY, "out of memory");
     if (request->sign_for_ec2 && sign_for_ec2(call) != CURLE_OK)
         return http_fail(call, OUTCOME_REFUSED,
-                         "AWS request signing requires libcurl 7.75 or later");
+                         "this libcurl was built without AWS request signing");
     struct curl_slist *headers = list_headers(request);
     trust_system_certificates(curl);
     (void)curl_easy_setopt(curl, CURLOPT_URL, request->url);

@@ -46,9 +46,7 @@ static int apply_sets(bool bounds)
         (void)!capng_apply(CAPNG_SELECT_BOUNDS);
     if (capng_apply(CAPNG_SELECT_CAPS) < 0)
         return -EPERM;
-#ifdef CAPNG_SUPPORTS_AMBIENT
     (void)!capng_apply(CAPNG_SELECT_AMBIENT); /* already emptied with the permitted set */
-#endif
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 ? -errno : 0;
 }
 

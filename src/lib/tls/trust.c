@@ -56,11 +56,7 @@ unsigned trust_unchanged_s(struct trust_watch *watch, const char *ca_file, uint6
 
 void trust_limit_caches(CURL *easy, unsigned ca_age_max_s)
 {
-#if LIBCURL_VERSION_NUM >= 0x075700
     (void)curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, (long)ca_age_max_s);
-#else
-    (void)ca_age_max_s;
-#endif
     /* A resumed TLS session would skip the verification of both sides' certificates. */
     (void)curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
 }

@@ -10,19 +10,11 @@
 #include <strings.h>
 #include <sys/socket.h>
 
-/* Tests can override this to get the code for an older libcurl. */
-#ifndef FETCH_CURL_VERSION
-#define FETCH_CURL_VERSION LIBCURL_VERSION_NUM
-#endif
-/* Before libcurl 7.87, freeing a request blocks until its name lookup has finished. */
-#define CLEANUP_BLOCKS (FETCH_CURL_VERSION < 0x075700)
-
 #define HEADERS_BYTES_MAX (16 * 1024)
 
 struct fetcher {
     uv_timer_t timer;
     CURLM *multi;
-    unsigned abandoned; /* cancelled requests that are still waiting for a name lookup */
 };
 
 struct fetch {
@@ -32,8 +24,6 @@ struct fetch {
     char error[CURL_ERROR_SIZE];
     size_t body_max;
     bool is_truncated;
-    bool is_resolved; /* the name lookup is over, or none was needed */
-    bool is_abandoned;
     char *head; /* the reply's header lines, each terminated by a NUL */
     size_t head_length;
     char *body;
@@ -66,11 +56,6 @@ static void finish_fetch(struct fetch *fetch, CURLcode code)
                                 .fetch = fetch};
     long os_error = 0;
 
-    if (fetch->is_abandoned) {
-        fetch->fetcher->abandoned--;
-        fetch_free(fetch);
-        return;
-    }
     (void)curl_easy_getinfo(fetch->easy, CURLINFO_RESPONSE_CODE, &reply.status);
     /* A write error is expected if on_body() has cut the body short. */
     if (code != CURLE_OK && !(code == CURLE_WRITE_ERROR && fetch->is_truncated))
@@ -140,7 +125,6 @@ static uv_poll_t *watch_socket(struct fetcher *fetcher, curl_socket_t socket)
         return NULL;
     }
     watched->data = fetcher;
-    uv_unref((uv_handle_t *)watched); /* an abandoned request must not block exit */
     (void)curl_multi_assign(fetcher->multi, socket, watched);
     return watched;
 }
@@ -230,14 +214,11 @@ static size_t on_header(char *bytes, size_t unit, size_t count, void *arg)
     return size;
 }
 
+/* libcurl would leave its sockets open in the programs that checks run. */
 static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
 {
-    struct fetch *fetch = arg;
-
+    (void)arg;
     (void)purpose;
-    fetch->is_resolved = true;
-    if (fetch->is_abandoned)
-        return CURL_SOCKET_BAD;
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
@@ -268,8 +249,6 @@ void fetcher_close(struct fetcher *fetcher)
 
 void fetcher_free(struct fetcher *fetcher)
 {
-    if (fetcher->abandoned > 0)
-        return; /* cleanup would block on name lookups, and the process is exiting anyway */
     (void)curl_multi_cleanup(fetcher->multi);
     curl_global_cleanup();
     free(fetcher);
@@ -311,14 +290,8 @@ static void set_options(struct fetch *fetch, const struct fetch_plan *plan)
 
     (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, fetch);
     (void)curl_easy_setopt(easy, CURLOPT_URL, plan->url);
-#if FETCH_CURL_VERSION >= 0x075500
     (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-#else
-    (void)curl_easy_setopt(easy, CURLOPT_PROTOCOLS, (long)(CURLPROTO_HTTP | CURLPROTO_HTTPS));
-#endif
-#if !CLEANUP_BLOCKS
-    (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L);
-#endif
+    (void)curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L); /* do not wait for a hung name lookup */
     set_tls(easy, &plan->tls);
     (void)curl_easy_setopt(easy, CURLOPT_UNIX_SOCKET_PATH, plan->socket);
     (void)curl_easy_setopt(easy, CURLOPT_PROXY, "");
@@ -334,7 +307,6 @@ static void set_options(struct fetch *fetch, const struct fetch_plan *plan)
     (void)curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
     (void)curl_easy_setopt(easy, CURLOPT_HEADERDATA, fetch);
     (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, on_open_socket);
-    (void)curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, fetch);
 }
 
 struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan)
@@ -360,14 +332,8 @@ struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan
 
 void fetch_stop(struct fetch *fetch)
 {
-    if (fetch == NULL)
-        return;
-    if (!CLEANUP_BLOCKS || fetch->is_resolved) {
+    if (fetch != NULL)
         fetch_free(fetch);
-        return;
-    }
-    fetch->is_abandoned = true;
-    fetch->fetcher->abandoned++;
 }
 
 const char *fetch_header(const struct fetch *fetch, const char *name)

@@ -9,9 +9,3 @@ vg_units(checks/check_docker.c LINK checker_support fake_docker)
 vg_units(pools/survey.c pools/tenants.c pools/tenants_egress.c LINK tenants_support)
 vg_units(base/fetch.c LINK fake_docker)
 vg_layers(checker.c)
-
-vg_test(checker_fetch_old SOURCES base/fetch.c ${CMAKE_SOURCE_DIR}/src/daemon/checker/base/fetch.c
-  LINK fake_docker)
-vg_unit_includes(test_checker_fetch_old)
-target_compile_definitions(test_checker_fetch_old PRIVATE FETCH_CURL_VERSION=0x074a00)
-target_compile_options(test_checker_fetch_old PRIVATE -Wno-deprecated-declarations)

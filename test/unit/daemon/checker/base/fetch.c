@@ -18,12 +18,6 @@
 
 #define SLOW_MS 300
 #define HANGS_S 4
-#ifndef FETCH_CURL_VERSION
-#define FETCH_CURL_VERSION LIBCURL_VERSION_NUM
-#endif
-
-/* An older libcurl cannot end the thread that waits for a name: the question is left to it. */
-#define LEFT_WAITING (FETCH_CURL_VERSION < 0x075700 ? UV_EBUSY : 0)
 
 typedef int resolve(const char *, const char *, const struct addrinfo *, struct addrinfo **);
 
@@ -152,7 +146,7 @@ static void test_a_name_that_hangs_holds_up_nobody(void **state)
     }
     ask_docker(&fixture, NULL);
     assert_int_equal(fixture.answers, 1);
-    assert_int_equal(tear_down(&fixture), LEFT_WAITING);
+    assert_int_equal(tear_down(&fixture), 0);
     assert_in_range((uv_hrtime() - begin) / 1000000, 0, HANGS_S * 1000 - 500);
 }
 

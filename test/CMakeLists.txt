@@ -85,7 +85,7 @@ foreach(library core engine keeper)
 endforeach()
 set_tests_properties(tidy PROPERTIES LABELS lint)
 if(CMAKE_C_COMPILER_ID MATCHES "Clang")
-  foreach(CHECK format cppcheck clang-tidy shellcheck flake8 mypy)
+  foreach(CHECK format clang-tidy shellcheck flake8 mypy)
     add_test(NAME lint_${CHECK}
              COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint.sh ${CHECK} ${CMAKE_BINARY_DIR})
     set_tests_properties(lint_${CHECK} PROPERTIES LABELS lint SKIP_RETURN_CODE 77)

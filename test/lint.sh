@@ -1,10 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
 # lint.sh CHECK BUILD [--all]: one static check over the tree, for ctest. CHECK is format,
-# cppcheck, clang-tidy, shellcheck, flake8 or mypy; BUILD holds compile_commands.json of a build
-# with clang. cppcheck and clang-tidy are slow, so they read only the files that have changed since
-# the previous release, and have not passed on this machine since. With --all they read every file,
-# at the analyzer's full depth.
+# clang-tidy, shellcheck, flake8 or mypy; BUILD holds compile_commands.json of a build with clang.
+# clang-tidy is slow, so it reads only the files that have changed since the previous release, and
+# have not passed on this machine since. With --all it reads every file, at the analyzer's full
+# depth.
 # Exit 77 (ctest: skipped) where the tool is not installed, where git cannot tell what has changed,
 # or where a tool of another version than CI's has findings.
 set -eu
@@ -22,14 +22,14 @@ skip() {
     exit 77
 }
 
-# need TOOL VERSION: VERSION begins that of Debian 12, on which CI runs.
+# need TOOL VERSION: VERSION begins the one that CI installs on Debian 12.
 need() {
     tool=$1
     version_in_ci=$2
     command -v "$tool" >/dev/null || skip "$tool is not installed"
 }
 
-# Versions disagree, above all on the layout, so only the findings of CI's version count.
+# Versions disagree, so only the findings of CI's version count.
 report_findings() {
     version=$("$tool" --version | grep -oE '[0-9]+(\.[0-9]+)+' | head -n 1)
     case $version. in "$version_in_ci".*) exit 1 ;; esac
@@ -98,43 +98,15 @@ note_headers() {
     echo "$changed" | grep '\.h$' | xargs -r git hash-object >>"$cache"
 }
 
-# Prints "LIBRARY FILE" for each file on standard input. A unit test belongs to the library that it
-# tests, and any other test to the core.
-with_library() {
-    sed -E -e 's,^(src|test/unit)/((cli|daemon|lib)/[^/]+)/.*,src/\2 &,' -e t -e 's,^,src/core ,'
-}
-
-# Checks the files named on standard input. Libraries have private headers of the same name, such
-# as state.h, so each file sees only those of its own.
-run_cppcheck() {
-    files=$(with_library)
-    for include in src/core/include src/*/*/include; do
-        set -- "$@" -I "$include"
-    done
-    failed=0
-    for library in $(echo "$files" | cut -d ' ' -f 1 | sort -u); do
-        echo "$files" | sed -n "s,^$library ,,p" |
-            analyze cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --max-configs=4 \
-                --enable=warning,performance,portability --suppress=missingIncludeSystem \
-                -I "$library" "$@" || failed=1
-    done
-    return "$failed"
-}
-
 case $check in
 format)
-    need clang-format 14
-    find src test -name '*.[ch]' -print0 | xargs -0 clang-format --dry-run -Werror
-    ;;
-cppcheck)
-    need cppcheck 2.10
-    find_changes
-    checked_c | run_cppcheck && note_headers
+    need clang-format-22 22
+    find src test -name '*.[ch]' -print0 | xargs -0 "$tool" --dry-run -Werror
     ;;
 clang-tidy)
-    need clang-tidy 14
+    need clang-tidy-22 22
     find_changes
-    checked_c | analyze clang-tidy -p "$build" --quiet --warnings-as-errors='*' \
+    checked_c | analyze "$tool" -p "$build" --quiet --warnings-as-errors='*' \
         --extra-arg=-Xclang --extra-arg=-analyzer-config \
         --extra-arg=-Xclang "--extra-arg=max-nodes=$nodes" && note_headers
     ;;

@@ -43,7 +43,7 @@ class Tree(unittest.TestCase):
         self.script("scripts/build", BUILD)
         self.script("src/build", "true")
         self.script("src/build-asan", "true")
-        self.script("bin/clang", "true")
+        self.script("bin/clang-22", "true")
         unittest.mock.patch.dict(os.environ, PATH=f"{self.root}/bin:{os.environ['PATH']}").start()
         self.addCleanup(unittest.mock.patch.stopall)
         self.pretend(ALL_PRIVILEGES)
@@ -345,8 +345,9 @@ class Linters(Tree):
         self.part("analyzer")
         self.script(".clang-tidy", "")
         self.script("test/c-exempt.txt", "src/exempt.c")
-        self.script("bin/clang-tidy", 'for file; do :; done; [ "$file" != --version ] || exec echo '
-                    f'14.0.6\necho "$file" >>{self.root}/ran; ! grep -q finding "$file"')
+        self.script("bin/clang-tidy-22",
+                    'for file; do :; done; [ "$file" != --version ] || exec echo 22.1.0\n'
+                    f'echo "$file" >>{self.root}/ran; ! grep -q finding "$file"')
 
     def lint(self, check):
         return subprocess.run([self.root / "test/lint.sh", check, "build"], capture_output=True,
@@ -389,20 +390,20 @@ class Linters(Tree):
         self.assertEqual(self.analyzed(), ["test/exempt.c"])
 
     def test_only_the_findings_of_the_version_in_ci_fail(self):
-        for version, findings, code in (("14.0.6", 0, 0), ("14.0.6", 1, 1), ("19.1.7", 0, 0),
-                                        ("19.1.7", 1, 77), ("140.1", 1, 77)):
-            self.script("bin/clang-format", f"echo version {version}; exit {findings}")
-            self.assertEqual(self.lint("format"), code, version)
+        for version, findings, code in (("5.0.4", 0, 0), ("5.0.4", 1, 1), ("7.1.1", 0, 0),
+                                        ("7.1.1", 1, 77), ("50.1", 1, 77)):
+            self.script("bin/flake8", f"echo version {version}; exit {findings}")
+            self.script("test/python-exempt.txt", "")
+            self.assertEqual(self.lint("flake8"), code, version)
 
     def test_a_tree_without_its_history_is_not_analyzed(self):
-        self.script("src/new.c", "")
-        self.script("bin/cppcheck", "echo Cppcheck 2.10; exit 1")
+        self.script("src/new.c", "finding")
         self.commit()
-        self.assertEqual(self.lint("cppcheck"), 1)
+        self.assertEqual(self.lint("clang-tidy"), 1)
         (self.root / ".git/shallow").write_text(self.git("rev-parse", "HEAD") + "\n")
-        self.assertEqual(self.lint("cppcheck"), 77)
+        self.assertEqual(self.lint("clang-tidy"), 77)
         shutil.rmtree(self.root / ".git")
-        self.assertEqual(self.lint("cppcheck"), 77)
+        self.assertEqual(self.lint("clang-tidy"), 77)
 
 
 class ThisTree(unittest.TestCase):

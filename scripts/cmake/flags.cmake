@@ -29,7 +29,7 @@ endif()
 
 if(VG_FUZZ)
   if(NOT CMAKE_C_COMPILER_ID MATCHES "Clang")
-    message(FATAL_ERROR "VG_FUZZ needs libFuzzer: -DCMAKE_C_COMPILER=clang")
+    message(FATAL_ERROR "VG_FUZZ needs libFuzzer: -DCMAKE_C_COMPILER=clang-22")
   endif()
   set(VG_ASAN ON)
   add_compile_options(-fsanitize=fuzzer-no-link)

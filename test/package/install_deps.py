@@ -59,8 +59,8 @@ class Advice(unittest.TestCase):
         self.assertLessEqual({"sudo", "apt-get", "libuv1t64", "libmsgpackc2"}, set(words))
         self.assertFalse({"libmnl0", "libuv1", "libmsgpack-c2"} & set(words))
 
-    def test_the_suite_needs_no_snap_of_ubuntu_and_no_fixed_version_of_clang(self):
-        self.assertNotRegex(run("--list", "test").stdout, r"chromium|(clang|llvm).*\d")
+    def test_the_suite_needs_no_snap_of_ubuntu(self):
+        self.assertNotIn("chromium", run("--list", "test").stdout)
 
     def test_an_unknown_group_is_refused(self):
         self.assertEqual(run("none", "build").returncode, 2)

@@ -201,7 +201,7 @@ static void open_wire(struct lab *lab, uint8_t node)
     config.self = node;
     config.node_count = SEALED_NODES;
     config.key_count = 1;
-    config.keys = (const uint8_t(*)[KEY_BYTES])key;
+    config.keys = (const uint8_t (*)[KEY_BYTES])key;
     for (unsigned n = 0; n < SEALED_NODES; n++)
         config.nodes[n].name = names[n];
     struct keyring derived;

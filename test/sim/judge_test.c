@@ -12,7 +12,7 @@
 
 #include "judge_private.h"
 
-#define MS(count) ((count)*NS_PER_MS)
+#define MS(count) ((count) * NS_PER_MS)
 /* With a slow beat of 1 s and a lifetime of 170 ms, C is 1.68 s [SPEC S3]. */
 #define T_NS MS(100)
 

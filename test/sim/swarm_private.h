@@ -14,7 +14,7 @@
 
 #define MANY_LEAST 8U /* one node more than the maximum of other runs */
 
-#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+#define MS(n) ((uint64_t)(n) * NS_PER_MS)
 
 enum fault {
     FAULT_CRASH,

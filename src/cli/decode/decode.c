@@ -205,7 +205,7 @@ static bool make_keyring(struct decoder *decoder, int self)
         .self = (uint8_t)self,
         .node_count = conf->node_count,
         .key_count = decoder->keys.cluster_count,
-        .keys = (const uint8_t(*)[KEY_BYTES])decoder->keys.cluster,
+        .keys = (const uint8_t (*)[KEY_BYTES])decoder->keys.cluster,
         .has_node_key = conf->nodes[self].has_public_key,
     };
 

@@ -67,7 +67,7 @@ static bool read_tables(json_t *rules, const char *program, FILE *output)
     char line[320], family[16], name[256], end;
     bool is_read = true;
 
-    while (fgets(line, sizeof(line), output) != NULL) {
+    while (fgets(line, sizeof(line), output) != NULL)
         if (sscanf(line, "table %15[a-z6] %255[A-Za-z0-9_./-]%c", family, name, &end) != 3 ||
             end != '\n')
             is_read = false;
@@ -75,7 +75,6 @@ static bool read_tables(json_t *rules, const char *program, FILE *output)
             is_read &= read_from(
                 rules, (const char *[]){program, "--json", "list", "table", family, name, NULL},
                 program, read_json);
-    }
     return is_read;
 }
 

@@ -33,7 +33,7 @@
 #define ENGINE_PRIORITY 2
 
 /* Array designator for the entry that becomes descriptor `fd` in the executed program. */
-#define AT(fd) [(fd)-LAUNCH_FD_FIRST]
+#define AT(fd) [(fd) - LAUNCH_FD_FIRST]
 
 static const char *const names[CHILD_COUNT] = {
     [CHILD_KEEPER] = "vipgossip-keeper",   [CHILD_ENGINE] = "vipgossip-engine",

@@ -283,8 +283,8 @@ static int make_offer(struct parent *parent, struct conf_error *error)
                                        .after = &setup->conf,
                                        .self = parent->setup->self,
                                        .interfaces_before =
-                                           (const char(*)[16])parent->keeper_state.interfaces,
-                                       .interfaces_after = (const char(*)[16])setup->interfaces};
+                                           (const char (*)[16])parent->keeper_state.interfaces,
+                                       .interfaces_after = (const char (*)[16])setup->interfaces};
 
     (void)conf_error_set(error, "internal error: the configuration is inconsistent");
     if (!ipc_setup_is_valid(setup))
@@ -300,7 +300,7 @@ static int make_offer(struct parent *parent, struct conf_error *error)
 void reload_members(struct parent *parent, const struct conf *conf)
 {
     struct ipc_reload *offer = sandbox_map_private(sizeof(*offer));
-    const char(*const interfaces)[16] = (const char(*)[16])parent->keeper_state.interfaces;
+    const char (*const interfaces)[16] = (const char (*)[16])parent->keeper_state.interfaces;
     const struct conf_reload change = {&parent->setup->conf, conf, parent->setup->self, interfaces,
                                        interfaces};
     struct conf_error error = {.text = "out of memory"};

@@ -106,11 +106,14 @@ int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts
 /* Filter prologues. Each rejects all frames but one type (ARP for IPv4 over Ethernet, or a
  * neighbour advertisement without extension headers), then loads the address word to compare. */
 static const struct sock_filter arp_code[] = {
-    REQUIRE(BPF_H, 12, ETH_P_ARP), REQUIRE(BPF_W, 14, 0x00010800), REQUIRE(BPF_H, 18, 0x0604),
+    REQUIRE(BPF_H, 12, ETH_P_ARP),
+    REQUIRE(BPF_W, 14, 0x00010800),
+    REQUIRE(BPF_H, 18, 0x0604),
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 28), /* sender's address */
 };
 static const struct sock_filter advertisement_code[] = {
-    REQUIRE(BPF_H, 12, ETH_P_IPV6), REQUIRE(BPF_B, 20, IPPROTO_ICMPV6),
+    REQUIRE(BPF_H, 12, ETH_P_IPV6),
+    REQUIRE(BPF_B, 20, IPPROTO_ICMPV6),
     REQUIRE(BPF_B, 54, ND_NEIGHBOR_ADVERT),
     BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 74), /* last word of the target address */
 };

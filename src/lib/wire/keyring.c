@@ -99,7 +99,7 @@ static bool public_keys_differ(const struct keyring *keyring, uint8_t generation
     for (uint8_t a = 0; a < keyring->node_count; a++)
         for (uint8_t b = 0; b < a; b++)
             if (is_derived(keyring, a) && memcmp(keyring->public[generation][a],
-                                                 keyring -> public[generation][b], KEY_BYTES) == 0)
+                                                 keyring->public[generation][b], KEY_BYTES) == 0)
                 return false;
     return true;
 }
@@ -181,7 +181,7 @@ void keyring_inherit(struct keyring *keyring, const struct keyring *former)
         CHECK(keyring->node_id[n] == former->node_id[n]);
         CHECK(memcmp(keyring->discovery, former->discovery, sizeof(keyring->discovery)) == 0);
         for (uint8_t g = 0; g < keyring->generations; g++) {
-            memcpy(keyring->public[g][n], former -> public[g][n], KEY_BYTES);
+            memcpy(keyring->public[g][n], former->public[g][n], KEY_BYTES);
             memcpy(keyring->pair[g][n], former->pair[g][n], KEY_BYTES);
         }
     }

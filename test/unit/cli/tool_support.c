@@ -23,7 +23,7 @@
 struct run run_tool_to(const char *const arguments[], const char *input, FILE *out)
 {
     struct run run = {.out = NULL, .err = NULL};
-    char *argv[ARGUMENTS_MAX + 2] = {(char *)(uintptr_t) "vipgossip"};
+    char *argv[ARGUMENTS_MAX + 2] = {(char *)(uintptr_t)"vipgossip"};
     size_t size = 0;
     int argc = 1;
 

@@ -14,7 +14,7 @@
 
 #include "cluster.h"
 
-#define SECONDS(n) ((uint64_t)(n)*NS_PER_S)
+#define SECONDS(n) ((uint64_t)(n) * NS_PER_S)
 
 static uint64_t state;
 

@@ -11,7 +11,7 @@ enum {
     C,
 };
 
-#define SECONDS(n) ((uint64_t)(n)*NS_PER_S)
+#define SECONDS(n) ((uint64_t)(n) * NS_PER_S)
 #define SAMPLE_NS  (5 * NS_PER_MS)
 #define SERVES     (BIT(VERDICT_SERVED) | BIT(VERDICT_UNPROTECTED))
 

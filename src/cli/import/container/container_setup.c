@@ -71,7 +71,7 @@ static void add_vips(struct arena *arena, const char *text, struct container_set
     char item[IMAGE_ITEM_MAX + 1];
     struct value_address address;
 
-    while (ret->vip_count < SETUP_VIPS_MAX && image_next_item(&text, item)) {
+    while (ret->vip_count < SETUP_VIPS_MAX && image_next_item(&text, item))
         if (strcmp(item, "brd") == 0 || strcmp(item, "broadcast") == 0 || strcmp(item, "peer") == 0)
             (void)image_next_item(&text, item);
         else if (value_address(arena, item, &address))
@@ -80,7 +80,6 @@ static void add_vips(struct arena *arena, const char *text, struct container_set
                     ? arena_format(arena, "%s-%s", address.text,
                                    find_device(arena, text, interface))
                     : arena_text(arena, address.text, strlen(address.text));
-    }
 }
 
 const struct container_setup *container_setup_read(struct containers *all,

@@ -12,7 +12,7 @@
 #define EACH_CONTAINER(each, survey, vip)                                         \
     for (struct container * (each) = (survey)->containers->first; (each) != NULL; \
          (each) = (each)->next)                                                   \
-        if (((each)->vips >> (vip)&1) != 0)
+        if (((each)->vips >> (vip) & 1) != 0)
 
 static uint32_t created_s(const struct container *container)
 {

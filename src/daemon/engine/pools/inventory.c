@@ -25,7 +25,7 @@ enum tenant_state {
 };
 
 /* A tenant takes at most 128 bytes, and 8 more for each port. */
-_Static_assert(INVENTORY_TENANTS_MAX *(128 + 8 * IPC_PORTS_MAX) +
+_Static_assert(INVENTORY_TENANTS_MAX * (128 + 8 * IPC_PORTS_MAX) +
                        2 * sizeof(struct ipc_mistake[IPC_MISTAKES_MAX]) <
                    INVENTORY_BYTES_MAX,
                "the largest inventory fits");

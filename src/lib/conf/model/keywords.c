@@ -8,10 +8,12 @@
 #include <assert.h>
 #include <string.h>
 
-#define FIELD(in, record, member) \
+#define FIELD(in, record, member)                                                               \
     .section = (in), .offset = offsetof(record, member), .size = sizeof(((record *)0)->member), \
-    .storage = _Generic(((record *)0)->member, struct conf_words: CONF_STORED_WORDS,            \
-                        char *: CONF_STORED_STRING, default: CONF_STORED_PLAIN)
+    .storage = _Generic(((record *)0)->member,                                                  \
+        struct conf_words: CONF_STORED_WORDS,                                                   \
+        char *: CONF_STORED_STRING,                                                             \
+        default: CONF_STORED_PLAIN)
 #define TOP(member)      FIELD(CONF_SECTION_TOP, struct conf, member)
 #define NODE(member)     FIELD(CONF_SECTION_NODE, struct conf_node, member)
 #define VIP(member)      FIELD(CONF_SECTION_VIP, struct conf_vip, member)

@@ -9,7 +9,7 @@ enum {
     C,
 };
 
-#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+#define MS(n) ((uint64_t)(n) * NS_PER_MS)
 
 static struct cluster *start_with_leftover(uint64_t seed)
 {

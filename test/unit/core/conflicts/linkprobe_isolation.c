@@ -8,7 +8,7 @@ enum {
     C,
 };
 
-#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+#define MS(n) ((uint64_t)(n) * NS_PER_MS)
 
 /* The node boots, and its port forwards only after a while. */
 static void boot_behind_slow_port(struct cluster *cluster, uint8_t node, uint64_t span_ns)

@@ -13,7 +13,7 @@ enum {
     QUORUM = 2,
 };
 
-#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+#define MS(n) ((uint64_t)(n) * NS_PER_MS)
 
 /* Runs that long, and asserts that no two kernels have the address. */
 static void run_with_one_holder(struct cluster *cluster, uint64_t span_ns)

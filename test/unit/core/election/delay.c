@@ -12,7 +12,7 @@ enum {
     C,
 };
 
-#define SECONDS(count) ((uint64_t)(count)*NS_PER_S)
+#define SECONDS(count) ((uint64_t)(count) * NS_PER_S)
 #define STARTUP_S      20U
 #define UNCHECKED_S    60U
 

@@ -186,10 +186,8 @@ struct duel {
     uint8_t winner;
 };
 
-#define ENTRY(READY, STATE, PRIORITY)                                            \
-    {                                                                            \
-        .ready = VIP_READY_##READY, .state = VIP_##STATE, .priority = (PRIORITY) \
-    }
+#define ENTRY(READY, STATE, PRIORITY) \
+    {.ready = VIP_READY_##READY, .state = VIP_##STATE, .priority = (PRIORITY)}
 
 static const struct duel duels[] = {
     {"higher priority", RECORD_HEALTHY, ENTRY(YES, STANDBY, 100), RECORD_HEALTHY,

@@ -13,7 +13,7 @@
 #include "cluster_files.h"
 #include "cluster_private.h"
 
-#define MS(n)    ((uint64_t)(n)*NS_PER_MS)
+#define MS(n)    ((uint64_t)(n) * NS_PER_MS)
 #define LEASE_NS MS(1200)
 /* For a planned move: the election settles for T/20, and a few round trips pass. */
 #define MOVE_NS MS(13)

@@ -3,7 +3,7 @@
  * R53]. The tested node is preferred, and starts beside a holder. */
 #include "core_support.h"
 
-#define MS(count) ((uint64_t)(count)*NS_PER_MS)
+#define MS(count) ((uint64_t)(count) * NS_PER_MS)
 #define STEP_MS   10U
 #define DELAY_MS  2000U
 #define SLOW_MS   3000U /* outlasts the delay */

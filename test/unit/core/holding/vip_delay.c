@@ -9,7 +9,7 @@ enum {
     C,
 };
 
-#define MS(count) ((uint64_t)(count)*NS_PER_MS)
+#define MS(count) ((uint64_t)(count) * NS_PER_MS)
 #define STEP_MS   10U
 #define DELAY_MS  2000U
 #define LATE_MS   150U /* a claim and the switchover take less than this */

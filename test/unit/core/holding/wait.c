@@ -9,7 +9,7 @@ enum {
     C,
 };
 
-#define MS(n) ((uint64_t)(n)*NS_PER_MS)
+#define MS(n) ((uint64_t)(n) * NS_PER_MS)
 
 static void test_a_drain_releases_to_the_best_standby_whatever_held_it_back(void **state)
 {

@@ -128,7 +128,7 @@ static void pass_ms(unsigned ms)
 /* Lets time pass, and compares the messages since the last call. */
 #define EXPECT(seconds, messages)                  \
     do {                                           \
-        pass_ms((seconds)*1000);                   \
+        pass_ms((seconds) * 1000);                 \
         assert_string_equal(world.chat, messages); \
         world.chat[0] = '\0';                      \
     } while (0)

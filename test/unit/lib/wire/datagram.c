@@ -195,7 +195,7 @@ static void test_a_wrong_key_is_counted_for_the_node_that_is_named(void **state)
     struct fixture *fixture = *state;
     uint8_t key[1][KEY_BYTES];
     fixture_key(2, key[0]);
-    fixture_rekey(fixture, ALPHA, (const uint8_t(*)[KEY_BYTES])key, 1);
+    fixture_rekey(fixture, ALPHA, (const uint8_t (*)[KEY_BYTES])key, 1);
     struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
     assert_dropped(fixture, BETA, &datagram, DROP_MAC);
     assert_true(fixture->hosts[BETA].wire.peers[ALPHA].mac_failures == 1);

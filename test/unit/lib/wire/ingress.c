@@ -98,8 +98,8 @@ static void test_both_keys_are_accepted_while_a_rotation_lasts(void **state)
     fixture_key(2, swapped[0]);
     fixture_key(1, swapped[1]);
     /* Beta uses the old key and accepts the new one; alpha is a step further. */
-    fixture_rekey(fixture, BETA, (const uint8_t(*)[KEY_BYTES])keys, 2);
-    fixture_rekey(fixture, ALPHA, (const uint8_t(*)[KEY_BYTES])swapped, 2);
+    fixture_rekey(fixture, BETA, (const uint8_t (*)[KEY_BYTES])keys, 2);
+    fixture_rekey(fixture, ALPHA, (const uint8_t (*)[KEY_BYTES])swapped, 2);
     struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
     assert_accepted(fixture, BETA, &datagram, &message);
     datagram = fixture_send(fixture, BETA, ALPHA, NULL);

@@ -81,7 +81,7 @@ static void test_inherited_keys_are_those_of_a_full_derivation(void **state)
     static struct keyring partial;
     static struct keyring full;
     uint8_t keys[3][KEY_BYTES];
-    struct keyring_config config = config_of(0, (const uint8_t(*)[KEY_BYTES])keys, 2);
+    struct keyring_config config = config_of(0, (const uint8_t (*)[KEY_BYTES])keys, 2);
     (void)state;
     fill_keys(keys);
     assert_int_equal(keyring_init(&former, &config), 0);
@@ -100,7 +100,7 @@ static void test_keys_derived_from_the_cluster_key_are_the_known_ones(void **sta
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     fill_keys(keys);
-    init(&keyring, 0, (const uint8_t(*)[KEY_BYTES])keys, 2);
+    init(&keyring, 0, (const uint8_t (*)[KEY_BYTES])keys, 2);
     assert_int_equal(keyring.key_id[0], 0x8f);
     assert_int_equal(keyring.key_id[1], 0x56);
     assert_int_equal(keyring.cluster, 0xd13f0a21);
@@ -125,7 +125,7 @@ static void test_signatures_and_macs_are_the_known_ones(void **state)
     struct keyring_span parts[2];
     struct keyring_mac mac;
     fill_keys(keys);
-    init(&keyring, 0, (const uint8_t(*)[KEY_BYTES])keys, 1);
+    init(&keyring, 0, (const uint8_t (*)[KEY_BYTES])keys, 1);
     const struct keyring_message record = message_of(KEYRING_RECORD);
     keyring_sign(&keyring, &record, &signature);
     assert_int_equal(signature.key_id, 0x8f);
@@ -158,7 +158,7 @@ static void test_both_ends_of_a_pair_have_its_key_and_no_third_has(void **state)
     struct keyring rings[3];
     fill_keys(keys);
     for (uint8_t n = 0; n < 3; n++)
-        init(&rings[n], n, (const uint8_t(*)[KEY_BYTES])keys, 1);
+        init(&rings[n], n, (const uint8_t (*)[KEY_BYTES])keys, 1);
     assert_memory_equal(rings[0].pair[0][1], rings[1].pair[0][0], KEY_BYTES);
     assert_memory_equal(rings[1].pair[0][2], rings[2].pair[0][1], KEY_BYTES);
     assert_memory_not_equal(rings[0].pair[0][1], rings[0].pair[0][2], KEY_BYTES);
@@ -172,8 +172,8 @@ static void test_another_cluster_name_gives_other_keys(void **state)
     struct keyring a;
     struct keyring b;
     fill_keys(keys);
-    init(&a, 0, (const uint8_t(*)[KEY_BYTES])keys, 1);
-    struct keyring_config config = config_of(0, (const uint8_t(*)[KEY_BYTES])keys, 1);
+    init(&a, 0, (const uint8_t (*)[KEY_BYTES])keys, 1);
+    struct keyring_config config = config_of(0, (const uint8_t (*)[KEY_BYTES])keys, 1);
     /* The name is longer and the node's is shorter: their lengths keep them apart. */
     config.cluster = "swarms";
     config.nodes[0].name = "warm-1";
@@ -190,8 +190,8 @@ static void test_a_signature_is_good_for_its_node_its_purpose_and_its_bytes_only
     struct keyring reader;
     struct keyring_signature signature;
     fill_keys(keys);
-    init(&signer, 0, (const uint8_t(*)[KEY_BYTES])keys, 1);
-    init(&reader, 1, (const uint8_t(*)[KEY_BYTES])keys, 1);
+    init(&signer, 0, (const uint8_t (*)[KEY_BYTES])keys, 1);
+    init(&reader, 1, (const uint8_t (*)[KEY_BYTES])keys, 1);
     const struct keyring_message record = message_of(KEYRING_RECORD);
     const struct keyring_message echo = message_of(KEYRING_RESPONSE);
     const struct keyring_message shorter = {KEYRING_RECORD, {record.span.bytes, 7}};
@@ -215,9 +215,9 @@ static void test_the_second_key_is_accepted_and_not_used(void **state)
     struct keyring_span parts[2];
     struct keyring_mac mac;
     fill_keys(keys);
-    init(&old, 0, (const uint8_t(*)[KEY_BYTES]) & keys[1], 1);
-    init(&both, 1, (const uint8_t(*)[KEY_BYTES])keys, 2);
-    init(&other, 1, (const uint8_t(*)[KEY_BYTES]) & keys[2], 1);
+    init(&old, 0, (const uint8_t (*)[KEY_BYTES]) & keys[1], 1);
+    init(&both, 1, (const uint8_t (*)[KEY_BYTES])keys, 2);
+    init(&other, 1, (const uint8_t (*)[KEY_BYTES]) & keys[2], 1);
     const struct keyring_message record = message_of(KEYRING_RECORD);
     parts_of(parts);
 
@@ -255,12 +255,12 @@ static void test_two_keys_whose_ids_collide_are_both_tried(void **state)
     struct keyring_span parts[2];
     struct keyring_mac mac;
     memset(keys[1], 1, KEY_BYTES);
-    init(&receiver, 1, (const uint8_t(*)[KEY_BYTES])keys, 2);
+    init(&receiver, 1, (const uint8_t (*)[KEY_BYTES])keys, 2);
     assert_int_equal(receiver.key_id[0], receiver.key_id[1]);
     const struct keyring_message record = message_of(KEYRING_RECORD);
     parts_of(parts);
     for (unsigned g = 0; g < 2; g++) {
-        init(&sender, 0, (const uint8_t(*)[KEY_BYTES]) & keys[g], 1);
+        init(&sender, 0, (const uint8_t (*)[KEY_BYTES]) & keys[g], 1);
         keyring_sign(&sender, &record, &signature);
         keyring_mac(&sender, 1, parts, &mac);
         assert_true(keyring_verify(&receiver, 0, &record, &signature));
@@ -278,8 +278,8 @@ static void test_every_bit_of_a_mac_and_of_what_it_covers_counts(void **state)
     uint8_t bytes[] = "header and the items";
     const struct keyring_span parts[2] = {{bytes, 7}, {bytes + 7, sizeof(bytes) - 7}};
     fill_keys(keys);
-    init(&a, 0, (const uint8_t(*)[KEY_BYTES])keys, 1);
-    init(&b, 1, (const uint8_t(*)[KEY_BYTES])keys, 1);
+    init(&a, 0, (const uint8_t (*)[KEY_BYTES])keys, 1);
+    init(&b, 1, (const uint8_t (*)[KEY_BYTES])keys, 1);
     keyring_mac(&a, 1, parts, &mac);
     assert_true(keyring_mac_is_good(&b, 0, parts, &mac));
     for (unsigned bit = 0; bit < 8 * sizeof(bytes); bit++) {
@@ -320,9 +320,9 @@ static void test_with_keys_of_their_own_nodes_need_no_common_secret(void **state
     struct keyring_span parts[2];
     struct keyring_mac mac;
     fill_keys(keys);
-    const struct keyring_config config_a = own_keys_config(0, (const uint8_t(*)[KEY_BYTES])keys);
+    const struct keyring_config config_a = own_keys_config(0, (const uint8_t (*)[KEY_BYTES])keys);
     const struct keyring_config config_b =
-        own_keys_config(1, (const uint8_t(*)[KEY_BYTES]) & keys[1]);
+        own_keys_config(1, (const uint8_t (*)[KEY_BYTES]) & keys[1]);
     assert_int_equal(keyring_init(&a, &config_a), 0);
     assert_int_equal(keyring_init(&b, &config_b), 0);
     const struct keyring_message record = message_of(KEYRING_RECORD);
@@ -346,8 +346,8 @@ static void test_sec_whoever_has_the_cluster_key_cannot_speak_for_a_node_with_it
     struct keyring_mac mac;
     fill_keys(keys);
     /* The thief derives the key of node 0; the reader expects node 0's own one. */
-    struct keyring_config config = own_keys_config(1, (const uint8_t(*)[KEY_BYTES])keys);
-    init(&thief, 0, (const uint8_t(*)[KEY_BYTES])keys, 1);
+    struct keyring_config config = own_keys_config(1, (const uint8_t (*)[KEY_BYTES])keys);
+    init(&thief, 0, (const uint8_t (*)[KEY_BYTES])keys, 1);
     assert_int_equal(keyring_init(&reader, &config), 0);
     const struct keyring_message record = message_of(KEYRING_RECORD);
     parts_of(parts);
@@ -371,7 +371,7 @@ static void test_a_node_with_its_own_key_and_one_without_understand_each_other(v
     struct keyring_span parts[2];
     struct keyring_mac mac;
     fill_keys(keys);
-    struct keyring_config config_a = own_keys_config(0, (const uint8_t(*)[KEY_BYTES])keys);
+    struct keyring_config config_a = own_keys_config(0, (const uint8_t (*)[KEY_BYTES])keys);
     config_a.nodes[1].has_public_key = false;
     struct keyring_config config_b = config_a;
     config_b.self = 1;
@@ -407,7 +407,7 @@ static void test_sec_public_keys_that_are_no_keys_are_refused(void **state)
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
         static const struct keyring wiped;
         struct keyring keyring;
-        struct keyring_config config = own_keys_config(0, (const uint8_t(*)[KEY_BYTES])keys);
+        struct keyring_config config = own_keys_config(0, (const uint8_t (*)[KEY_BYTES])keys);
         from_hex(bad[i], config.nodes[2].public_key, KEY_BYTES);
         if (keyring_init(&keyring, &config) != -1)
             fail_msg("%s was accepted", bad[i]);
@@ -421,7 +421,7 @@ static void test_a_node_key_that_is_not_the_configured_one_is_refused(void **sta
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     fill_keys(keys);
-    struct keyring_config config = own_keys_config(0, (const uint8_t(*)[KEY_BYTES])keys);
+    struct keyring_config config = own_keys_config(0, (const uint8_t (*)[KEY_BYTES])keys);
     config.node_key[5] ^= 1;
     assert_int_equal(keyring_init(&keyring, &config), -1);
 }
@@ -433,10 +433,10 @@ static void test_a_node_key_and_a_public_key_come_together_or_not_at_all(void **
     static const struct keyring wiped;
     struct keyring keyring;
     fill_keys(keys);
-    struct keyring_config config = own_keys_config(0, (const uint8_t(*)[KEY_BYTES])keys);
+    struct keyring_config config = own_keys_config(0, (const uint8_t (*)[KEY_BYTES])keys);
     config.has_node_key = false;
     assert_int_equal(keyring_init(&keyring, &config), -1);
-    config = own_keys_config(0, (const uint8_t(*)[KEY_BYTES])keys);
+    config = own_keys_config(0, (const uint8_t (*)[KEY_BYTES])keys);
     config.nodes[0].has_public_key = false;
     assert_int_equal(keyring_init(&keyring, &config), -1);
     assert_memory_equal(&keyring, &wiped, sizeof(keyring));
@@ -448,7 +448,7 @@ static void test_two_nodes_with_one_public_key_are_refused(void **state)
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     fill_keys(keys);
-    struct keyring_config config = own_keys_config(0, (const uint8_t(*)[KEY_BYTES])keys);
+    struct keyring_config config = own_keys_config(0, (const uint8_t (*)[KEY_BYTES])keys);
     memcpy(config.nodes[2].public_key, config.nodes[1].public_key, KEY_BYTES);
     assert_int_equal(keyring_init(&keyring, &config), -1);
 }
@@ -459,7 +459,7 @@ static void test_a_wiped_keyring_holds_no_secret(void **state)
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     fill_keys(keys);
-    init(&keyring, 0, (const uint8_t(*)[KEY_BYTES])keys, 1);
+    init(&keyring, 0, (const uint8_t (*)[KEY_BYTES])keys, 1);
     assert_memory_not_equal(keyring.secret[0], no_seed, KEY_BYTES);
     keyring_wipe(&keyring);
     assert_memory_equal(keyring.secret[0], no_seed, KEY_BYTES);

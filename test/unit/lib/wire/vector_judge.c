@@ -54,7 +54,7 @@ int vector_judge_init(struct vector_judge *judge, const json_t *node)
     struct keyring_config config = {
         .cluster = text_of(node, "cluster"),
         .key_count = (uint8_t)json_array_size(cluster_keys),
-        .keys = (const uint8_t(*)[KEY_BYTES])keys,
+        .keys = (const uint8_t (*)[KEY_BYTES])keys,
         .has_node_key = node_key != NULL,
     };
     for (uint8_t i = 0; i < config.key_count; i++)

@@ -59,7 +59,7 @@ struct fixture *fixture_new(void)
         core->record.interval_ms = 200;
         core->record.next_ms = 2000;
         core->record.flags = RECORD_HEALTHY;
-        fixture_rekey(fixture, (enum fixture_node)n, (const uint8_t(*)[KEY_BYTES])key, 1);
+        fixture_rekey(fixture, (enum fixture_node)n, (const uint8_t (*)[KEY_BYTES])key, 1);
         for (unsigned peer = 0; peer < FIXTURE_NODES; peer++) {
             core->id[peer] = name_id(names[peer]);
             core->incarnation[peer] = 1000 + peer;
@@ -79,7 +79,7 @@ void fixture_restart(struct fixture *fixture, enum fixture_node node, uint64_t i
     host->core.record.seq = 1;
     host->core.incarnation[node] = incarnation;
     host->core.seq[node] = 1;
-    fixture_rekey(fixture, node, (const uint8_t(*)[KEY_BYTES])key, 1);
+    fixture_rekey(fixture, node, (const uint8_t (*)[KEY_BYTES])key, 1);
 }
 
 struct datagram fixture_send(struct fixture *fixture, enum fixture_node from, enum fixture_node to,

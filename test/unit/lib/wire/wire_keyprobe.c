@@ -23,7 +23,7 @@ static void give_keys(struct fixture *fixture, enum fixture_node node, uint8_t f
 
     fixture_key(first, keys[0]);
     fixture_key(second, keys[1]);
-    fixture_rekey(fixture, node, (const uint8_t(*)[KEY_BYTES])keys, second != NONE ? 2 : 1);
+    fixture_rekey(fixture, node, (const uint8_t (*)[KEY_BYTES])keys, second != NONE ? 2 : 1);
 }
 
 static bool is_accepted(struct fixture *fixture, enum fixture_node peer, bool with_second)

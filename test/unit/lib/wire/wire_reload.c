@@ -31,7 +31,7 @@ static void rotate(struct fixture *fixture, enum fixture_node node, uint8_t firs
 
     fixture_key(first, keys[0]);
     fixture_key(second, keys[1]);
-    fixture_config((uint8_t)node, (const uint8_t(*)[KEY_BYTES])keys, &config);
+    fixture_config((uint8_t)node, (const uint8_t (*)[KEY_BYTES])keys, &config);
     config.key_count = second != 0 ? 2 : 1;
     assert_int_equal(keyring_init(&keyring, &config), 0);
     wire_reconfigure(&fixture->hosts[node].wire, &keyring, 0);
@@ -122,7 +122,7 @@ static void give_slot_of_delta(struct fixture *fixture, const char *name)
     struct keyring keyring;
 
     fixture_key(1, key[0]);
-    fixture_config(ALPHA, (const uint8_t(*)[KEY_BYTES])key, &config);
+    fixture_config(ALPHA, (const uint8_t (*)[KEY_BYTES])key, &config);
     config.nodes[DELTA].name = name;
     assert_int_equal(keyring_init(&keyring, &config), 0);
     wire_reconfigure(&fixture->hosts[ALPHA].wire, &keyring, UINT64_C(1) << DELTA);

@@ -17,30 +17,16 @@
 #define VERSION "Api-Version: " FAKE_DOCKER_VERSION
 
 /* GET /_ping of an engine without the header Swarm (before API 1.42), and of a newer one. */
-#define OLD                             \
-    {                                   \
-        "/_ping", 200, VERSION, "OK", 0 \
-    }
-#define NEW(state) NEW_TIMES(state, 0)
-#define NEW_TIMES(state, times)                                 \
-    {                                                           \
-        "/_ping", 200, VERSION "\r\nSwarm: " state, "OK", times \
-    }
+#define OLD                     {"/_ping", 200, VERSION, "OK", 0}
+#define NEW(state)              NEW_TIMES(state, 0)
+#define NEW_TIMES(state, times) {"/_ping", 200, VERSION "\r\nSwarm: " state, "OK", times}
 /* GET /nodes where the node is no manager. */
-#define NO_MANAGER(why, times)                                  \
-    {                                                           \
-        "/nodes", 503, NULL, "{\"message\":\"" why "\"}", times \
-    }
-#define NO_NODES                     \
-    {                                \
-        "/nodes", 200, NULL, "[]", 0 \
-    }
+#define NO_MANAGER(why, times) {"/nodes", 503, NULL, "{\"message\":\"" why "\"}", times}
+#define NO_NODES               {"/nodes", 200, NULL, "[]", 0}
 #define INFO(state, more)      INFO_TIMES(state, more, 0)
 #define INFO_ONCE(state, more) INFO_TIMES(state, more, 1)
-#define INFO_TIMES(state, more, times)                                                      \
-    {                                                                                       \
-        "/info", 200, NULL, "{\"Swarm\":{\"LocalNodeState\":\"" state "\"" more "}}", times \
-    }
+#define INFO_TIMES(state, more, times) \
+    {"/info", 200, NULL, "{\"Swarm\":{\"LocalNodeState\":\"" state "\"" more "}}", times}
 #define MANAGER        ",\"ControlAvailable\":true"
 #define BECAUSE(error) ",\"Error\":\"" error "\""
 
@@ -235,10 +221,7 @@ static void test_info_that_does_not_come_counts_where_it_says_something(void **s
 #define LISTED(id, index, word)                        \
     "{\"ID\":\"" id "\",\"Version\":{\"Index\":" index \
     "},\"Spec\":{\"Role\":\"worker\",\"Availability\":\"" word "\"}}"
-#define NODES(list)                          \
-    {                                        \
-        "/nodes", 200, NULL, "[" list "]", 0 \
-    }
+#define NODES(list) {"/nodes", 200, NULL, "[" list "]", 0}
 #define OLD_MANAGER OLD, INFO("active", MANAGER NODE_ID)
 
 static struct ipc_swarm said_of_swarm(const struct fake_answer *answers, unsigned count,

@@ -218,15 +218,8 @@ static void test_self_without_a_priority_keeps_that_of_the_list(void **state)
     assert_int_equal(conf.vips[0].priority[0], 7);
 }
 
-#define BASE                      \
-    {"PEERS", "10.0.0.1"},        \
-    {                             \
-        "VIRTUAL_IPS", "10.0.0.9" \
-    }
-#define KEY          \
-    {                \
-        "KEY", KEY_1 \
-    }
+#define BASE {"PEERS", "10.0.0.1"}, {"VIRTUAL_IPS", "10.0.0.9"}
+#define KEY  {"KEY", KEY_1}
 #define NO_ADDRESS \
     "is not an IP address; expected IPv4 such as 192.168.4.3 or IPv6 such as 2001:db8::3"
 #define NO_KEY                                                                                     \

@@ -62,10 +62,11 @@ static struct pair *new_pair(void)
     fill(&pair->after);
     for (unsigned i = 0; i < 4; i++)
         set(pair->interfaces[i / 2][i % 2], "eth0");
-    pair->reload = (struct conf_reload){.before = &pair->before,
-                                        .after = &pair->after,
-                                        .interfaces_before = (const char(*)[16])pair->interfaces[0],
-                                        .interfaces_after = (const char(*)[16])pair->interfaces[1]};
+    pair->reload =
+        (struct conf_reload){.before = &pair->before,
+                             .after = &pair->after,
+                             .interfaces_before = (const char (*)[16])pair->interfaces[0],
+                             .interfaces_after = (const char (*)[16])pair->interfaces[1]};
     return pair;
 }
 

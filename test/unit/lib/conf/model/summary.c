@@ -49,8 +49,8 @@ static void test_each_changed_key_is_named(void **unused)
     };
     static struct conf before, after;
     static char interfaces[VIPS_MAX][16];
-    const struct conf_reload reload = {&before, &after, 0, (const char(*)[16])interfaces,
-                                       (const char(*)[16])interfaces};
+    const struct conf_reload reload = {&before, &after, 0, (const char (*)[16])interfaces,
+                                       (const char (*)[16])interfaces};
     struct conf_change change;
     char text[256];
 

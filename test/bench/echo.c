@@ -52,7 +52,7 @@ static void answer_one(int fd, const char *name)
 {
     struct probe probe;
     struct sockaddr_storage from;
-    _Alignas(struct cmsghdr) char control[CONTROL_BYTES];
+    alignas(struct cmsghdr) char control[CONTROL_BYTES];
     struct iovec part = {.iov_base = &probe, .iov_len = sizeof probe};
     struct msghdr message = {.msg_name = &from,
                              .msg_namelen = sizeof from,

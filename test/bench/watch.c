@@ -143,8 +143,8 @@ static void print_address(int64_t at_ns, const char *name, const struct nlmsghdr
  * first if it has no id. Returns 1 if it ended a dump, 0 if not, and -1 if there was none. */
 static int read_datagram(int fd, char *const *names)
 {
-    static _Alignas(struct nlmsghdr) char buffer[READ_BYTES];
-    _Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
+    static alignas(struct nlmsghdr) char buffer[READ_BYTES];
+    alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(int))];
     struct iovec part = {.iov_base = buffer, .iov_len = sizeof buffer};
     struct msghdr datagram = {.msg_iov = &part,
                               .msg_iovlen = 1,

@@ -151,7 +151,7 @@ void fake_kernel_rename(struct fake_kernel *kernel, unsigned index)
 /* --- what the keeper sees --- */
 
 struct message {
-    _Alignas(struct nlmsghdr) char bytes[256];
+    alignas(struct nlmsghdr) char bytes[256];
 };
 
 static struct nlmsghdr *message_begin(struct message *message, uint16_t type, const void *header,

@@ -296,7 +296,7 @@ static void keeper_read(struct lab *lab)
 
 static void checker_read(struct lab *lab)
 {
-    static _Alignas(struct ipc_hook_call) char inbox[IPC_HOOK_BYTES_MAX];
+    static alignas(struct ipc_hook_call) char inbox[IPC_HOOK_BYTES_MAX];
     long length;
     while (!lab->checker_closed &&
            (length = ipc_receive_raw(lab->checker, inbox, sizeof(inbox))) > 0)

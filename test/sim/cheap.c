@@ -2,7 +2,6 @@
 #include "cheap.h"
 
 #include <sodium.h>
-#include <stdbool.h>
 #include <string.h>
 
 #define MARK      "a cheap hashing" /* begins a state, and the sum follows */
@@ -10,9 +9,9 @@
 
 /* Declares cheap_NAME, which gets the calls of crypto_NAME, and real_NAME, which is the original.
  */
-#define WRAP(name)                                                          \
-    __typeof__(crypto_##name) cheap_##name __asm__("__wrap_crypto_" #name); \
-    __typeof__(crypto_##name) real_##name __asm__("__real_crypto_" #name)
+#define WRAP(name)                                                      \
+    typeof(crypto_##name) cheap_##name __asm__("__wrap_crypto_" #name); \
+    typeof(crypto_##name) real_##name __asm__("__real_crypto_" #name)
 
 WRAP(generichash_init);
 WRAP(generichash_update);

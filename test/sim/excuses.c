@@ -11,8 +11,8 @@ static const struct {
 #undef X
 };
 #define EXCUSE_COUNT (sizeof excuses / sizeof excuses[0])
-_Static_assert(EXCUSE_COUNT <= JOURNAL_TALLIES, "a tally for each");
-_Static_assert(EXCUSE_NONE <= 64, "a bit of journal.used for each");
+static_assert(EXCUSE_COUNT <= JOURNAL_TALLIES, "a tally for each");
+static_assert(EXCUSE_NONE <= 64, "a bit of journal.used for each");
 
 static unsigned index_of(enum excuse excuse)
 {

@@ -14,7 +14,6 @@
 #ifndef SIM_EXCUSES_H
 #define SIM_EXCUSES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "journal.h"

@@ -6,7 +6,6 @@
 #ifndef SIM_REHEARSE_H
 #define SIM_REHEARSE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct rehearse_options {

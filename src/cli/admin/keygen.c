@@ -10,10 +10,8 @@
 #include "text/buffer.h"
 #include "wire/keyring.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <sodium.h>
-#include <stdbool.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>

@@ -6,8 +6,6 @@
 #include "shared/subcommands.h"
 #include "status/snapshot.h"
 
-#include <stdbool.h>
-
 /* Exceeds the daemon's own timeouts: 30 s to read the file, and 5 s for the kernel to reply. */
 #define TIMEOUT_MS 40000
 

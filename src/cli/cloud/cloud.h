@@ -14,7 +14,6 @@
 
 #include <curl/curl.h>
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -21,7 +21,6 @@
 #include "status/problems.h"
 
 #include <pwd.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/stat.h>

@@ -13,7 +13,6 @@
 #include "text/buffer.h"
 #include "text/utf8.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>

@@ -7,7 +7,6 @@
 
 #include "shared/invocation.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct command {

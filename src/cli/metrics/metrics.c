@@ -15,7 +15,6 @@
 #include "status/pool.h"
 #include "status/problems.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -158,7 +157,7 @@ static const struct {
     [TYPE_INFO] = {"info", "gauge", "_info"},
     [TYPE_STATESET] = {"stateset", "gauge", ""},
 };
-_Static_assert(ARRAY_SIZE(types) == TYPE_COUNT, "a line for each type");
+static_assert(ARRAY_SIZE(types) == TYPE_COUNT, "a line for each type");
 
 struct text {
     FILE *out;

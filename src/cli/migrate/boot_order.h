@@ -4,7 +4,6 @@
 
 #include "migration.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Writes the unit that orders the boot, and reports that in one line. Changes nothing if that unit

@@ -4,7 +4,6 @@
 
 #include "conf/conf.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Returns false, after printing the cause and a way out, if it would not. `is_unit_up` says whether

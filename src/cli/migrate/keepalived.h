@@ -6,7 +6,6 @@
 #include "conf/conf.h"
 #include "status/advice.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

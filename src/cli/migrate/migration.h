@@ -5,7 +5,6 @@
 #include "conf/conf.h"
 #include "status/snapshot.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define DRAIN_FILE "%s/drained" /* %s is state_dir */

@@ -4,7 +4,6 @@
 
 #include "conf/conf.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Returns true if some addresses of `conf` are on a link, and no host has answered for any of them

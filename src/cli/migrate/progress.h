@@ -4,7 +4,6 @@
 
 #include "status/snapshot.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Returns true once the daemon has found its peers and every check has a result. */

@@ -4,7 +4,6 @@
 
 #include "shared/unit.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Returns false, after printing each cause and its fix, if systemd would stop a running service

@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define UNIT_FILE_DIRECTORY "/etc/systemd/system"

@@ -11,7 +11,6 @@
 #include "serve/request.h"
 
 #include <microhttpd.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <uv.h>

@@ -9,7 +9,6 @@
 #include "ipc/control.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

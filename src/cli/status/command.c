@@ -43,7 +43,6 @@
 #include "text/utf8.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>

@@ -90,7 +90,7 @@ struct checker {
     bool engine_done;           /* the engine has exited, and all its events have been handled */
     bool keeper_done;           /* the keeper has exited, so no more VIPs are added or removed */
     bool is_retiring;           /* being replaced; the new checker makes the next hook call */
-    _Alignas(
+    alignas(
         struct ipc_hook_call) char call[IPC_HOOK_BYTES_MAX]; /* the channels receive into these */
     struct ipc_held held;
     struct ipc_order order;

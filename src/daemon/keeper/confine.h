@@ -5,8 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 struct confine {
     bool is_witness; /* a witness needs no capability */
     bool may_kill;   /* see privilege_drop_keeper() */

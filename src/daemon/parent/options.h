@@ -2,7 +2,6 @@
 /* options: the command line of vipgossipd. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Each value is the letter of its option. */

@@ -13,7 +13,6 @@
 #include <fnmatch.h>
 #include <grp.h>
 #include <pwd.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>

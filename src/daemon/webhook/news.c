@@ -132,7 +132,7 @@ static struct item make_item(enum item_kind kind, const struct topic *topic, con
                          .follows_crash = !topic->has_sent && subject->moves.ends_crash != 0};
 }
 
-_Static_assert(ITEM_KIND_COUNT <= 32, "topic.posted has a bit for each");
+static_assert(ITEM_KIND_COUNT <= 32, "topic.posted has a bit for each");
 
 void news_note_posted(struct news *news, const struct item *item)
 {

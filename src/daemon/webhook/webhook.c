@@ -65,7 +65,7 @@ struct webhook {
     char ledger[LEDGER_MAX];    /* as in the file */
 };
 
-_Static_assert(IPC_HOOK_BYTES_MAX <= sizeof(struct ipc_situation), "the inbox takes both");
+static_assert(IPC_HOOK_BYTES_MAX <= sizeof(struct ipc_situation), "the inbox takes both");
 
 /* --- the ledger's file --- */
 

@@ -32,7 +32,7 @@
 #define AT_LINK_NEIGHBOUR     (ARP_FRAME_BYTES + 8)
 #define AT_LINK_NEIGHBOUR_MAC (ARP_FRAME_BYTES + 12)
 #define LINK_FRAME_BYTES      (ARP_FRAME_BYTES + 18)
-_Static_assert(FRAME_LINK_MAGIC_AT == ARP_FRAME_BYTES, "the magic begins the padding");
+static_assert(FRAME_LINK_MAGIC_AT == ARP_FRAME_BYTES, "the magic begins the padding");
 
 /* An IPv6 header, directly followed by ICMPv6 [RFC 8200, RFC 4443, RFC 4861]. */
 #define AT_IP_LENGTH      (AT_PAYLOAD + 4)

@@ -159,7 +159,7 @@ static bool handle_reply(struct replies *replies, struct nlmsghdr *message)
 /* Sends requests and reads the replies. Returns 0, or -errno if their outcome is unknown. */
 static int exchange(struct nl_sock *socket, void *bytes, size_t length, struct replies *replies)
 {
-    _Alignas(struct nlmsghdr) char buffer[REPLY_BYTES];
+    alignas(struct nlmsghdr) char buffer[REPLY_BYTES];
     bool complete = false;
 
     errno = 0;
@@ -215,7 +215,7 @@ int netlink_command(struct netlink *netlink, struct nl_msg *request)
 
 int netlink_read_notifications(int fd, struct netlink_visitor visitor, int reads_max)
 {
-    _Alignas(struct nlmsghdr) char buffer[REPLY_BYTES];
+    alignas(struct nlmsghdr) char buffer[REPLY_BYTES];
     bool lost = false;
 
     for (int reads = 0; reads < reads_max; reads++) {

@@ -132,9 +132,9 @@ static const struct sock_filter link_code[] = {
 #define LINK_CODE_LENGTH   ARRAY_SIZE(link_code)
 #define TARGET_CODE_LENGTH ARRAY_SIZE(target_code)
 #define HEAD_CODE_LENGTH   ARRAY_SIZE(arp_code)
-_Static_assert(sizeof(arp_code) == sizeof(advertisement_code), "the same shape");
+static_assert(sizeof(arp_code) == sizeof(advertisement_code), "the same shape");
 #define CODE_MAX (HEAD_CODE_LENGTH + TARGET_CODE_LENGTH + 2 * CONF_ADDRESSES_MAX + LINK_CODE_LENGTH)
-_Static_assert(CODE_MAX <= BPF_MAXINSNS, "a filter for every address");
+static_assert(CODE_MAX <= BPF_MAXINSNS, "a filter for every address");
 
 uint32_t packet_address_tail(const struct conf_address *address)
 {

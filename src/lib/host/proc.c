@@ -8,7 +8,7 @@
 
 int proc_walk(const char *path, proc_visit *visit, void *arg)
 {
-    _Alignas(struct dirent64) char entries[8192];
+    alignas(struct dirent64) char entries[8192];
     const int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     bool continues = true;
     ssize_t length;

@@ -91,7 +91,7 @@ static bool is_gone(int error)
 int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *items, size_t count,
                                uint64_t before_ns)
 {
-    _Alignas(struct nlmsghdr) char bytes[RTNETLINK_BATCH_IPV4 * (ITEM_BYTES + ROUTE_BYTES)];
+    alignas(struct nlmsghdr) char bytes[RTNETLINK_BATCH_IPV4 * (ITEM_BYTES + ROUTE_BYTES)];
     struct netlink_batch batch = {.bytes = bytes,
                                   .size = sizeof(bytes),
                                   .error = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0};

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "text/utf8.h"
 
-#include <stdbool.h>
-
 /* Returns the length of a character that starts with this byte, or 0 if the byte is invalid. */
 static size_t announced_length(unsigned char first)
 {

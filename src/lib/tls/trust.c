@@ -4,7 +4,6 @@
 #include "common/array.h"
 #include "common/span.h"
 
-#include <stdbool.h>
 #include <unistd.h>
 
 #define CACHE_MAX_S (24 * 60 * 60) /* libcurl's default */

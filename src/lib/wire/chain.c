@@ -9,7 +9,7 @@
 #define STEP_DOMAIN  "vipgossip-1 token"
 #define CHAIN_DOMAIN "vipgossip-1 chain"
 #define DOMAIN_BYTES (sizeof(STEP_DOMAIN) - 1)
-_Static_assert(sizeof(CHAIN_DOMAIN) == sizeof(STEP_DOMAIN), "both domains have the same length");
+static_assert(sizeof(CHAIN_DOMAIN) == sizeof(STEP_DOMAIN), "both domains have the same length");
 
 /* The input of one hash step. */
 struct walk {
@@ -18,7 +18,7 @@ struct walk {
     uint8_t incarnation[8];
     uint8_t token[TOKEN_BYTES];
 };
-_Static_assert(sizeof(struct walk) == DOMAIN_BYTES + 4 + 8 + TOKEN_BYTES, "no gaps");
+static_assert(sizeof(struct walk) == DOMAIN_BYTES + 4 + 8 + TOKEN_BYTES, "no gaps");
 
 static struct walk begin_walk(const struct chain_author *author,
                               const uint8_t token[static TOKEN_BYTES])

@@ -33,7 +33,7 @@
 #define DATAGRAM_PARCEL_HEADER (DATAGRAM_HEADER + 8) /* plus the receiver's incarnation */
 #define ELEMENTS_LIMIT         64                    /* maximum length of an extensible array */
 #define DATAGRAM_ITEMS_MAX     (DATAGRAM_MAX - DATAGRAM_HEADER)
-_Static_assert(DATAGRAM_MAC_OFFSET + MAC_BYTES == DATAGRAM_HEADER, "the MAC ends the header");
+static_assert(DATAGRAM_MAC_OFFSET + MAC_BYTES == DATAGRAM_HEADER, "the MAC ends the header");
 
 enum datagram_kind {
     DATAGRAM_ITEMS,

@@ -243,8 +243,8 @@ void wire_will(const struct wire *wire, const struct record *record, uint8_t pee
     datagram_seal(ret, keyring, peer, &header);
 }
 
-_Static_assert(DATAGRAM_PARCEL_HEADER + WIRE_PARCEL_MAX == DATAGRAM_MAX,
-               "the contents fill the datagram");
+static_assert(DATAGRAM_PARCEL_HEADER + WIRE_PARCEL_MAX == DATAGRAM_MAX,
+              "the contents fill the datagram");
 
 bool wire_seal_parcel(struct wire *wire, const struct core *core, const struct wire_parcel *parcel,
                       struct datagram *ret)

@@ -25,7 +25,7 @@ static const struct cursor_range any_id = {0, UINT32_MAX};
 
 /* A renewal consists of the step count and the token. */
 #define RENEWAL_BYTES (1 + TOKEN_BYTES)
-_Static_assert(sizeof(struct renewal) == RENEWAL_BYTES, "a renewal has no padding");
+static_assert(sizeof(struct renewal) == RENEWAL_BYTES, "a renewal has no padding");
 
 /* State for decoding the items of one datagram. */
 struct decoding {

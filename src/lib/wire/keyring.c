@@ -24,8 +24,8 @@ static const char *const domain_signature[] = {
     [KEYRING_RECORD] = "vipgossip-1 record",
     [KEYRING_RESPONSE] = "vipgossip-1 echo",
 };
-_Static_assert(ARRAY_SIZE(domain_signature) == KEYRING_PURPOSE_COUNT,
-               "every purpose has a domain string");
+static_assert(ARRAY_SIZE(domain_signature) == KEYRING_PURPOSE_COUNT,
+              "every purpose has a domain string");
 
 #define DOMAIN_MAX 32 /* longest domain string */
 
@@ -205,7 +205,7 @@ static void swap_halves(void *array, size_t size)
 
 void keyring_swap(struct keyring *keyring)
 {
-    _Static_assert(KEYRING_GENERATIONS == 2, "a generation is one half of each array");
+    static_assert(KEYRING_GENERATIONS == 2, "a generation is one half of each array");
     CHECK(keyring->generations == 2);
     swap_halves(keyring->key_id, sizeof(keyring->key_id));
     swap_halves(keyring->secret, sizeof(keyring->secret));

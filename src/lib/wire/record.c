@@ -27,17 +27,17 @@
 #define REPORT_SHIFT      2U
 #define AVAILABILITY_MASK 3U
 #define SWARM_BYTE_MAX    ((SWARM_REPORT_COUNT - 1U) << REPORT_SHIFT | AVAILABILITY_MASK)
-_Static_assert(AVAILABILITY_COUNT == AVAILABILITY_MASK + 1U, "an availability has two bits");
-_Static_assert(VIP_STATE_COUNT <= STATE_MASK + 1U, "a state has three bits");
-_Static_assert(VIP_READY_COUNT <= READY_MASK + 1U, "a readiness has two bits");
-_Static_assert(VIP_MODE_COUNT <= MODE_MASK + 1U, "a mode has one bit");
+static_assert(AVAILABILITY_COUNT == AVAILABILITY_MASK + 1U, "an availability has two bits");
+static_assert(VIP_STATE_COUNT <= STATE_MASK + 1U, "a state has three bits");
+static_assert(VIP_READY_COUNT <= READY_MASK + 1U, "a readiness has two bits");
+static_assert(VIP_MODE_COUNT <= MODE_MASK + 1U, "a mode has one bit");
 
 /* One number holds a VIP's contact. Bits without a meaning are ignored [SPEC F9]. */
 #define REACH_MASK          3U
 #define CONTACT_FLAGS_SHIFT 2U
 #define NEIGHBOUR_SHIFT     8U
 #define CONTACT_MAX         ((uint64_t)UINT32_MAX << NEIGHBOUR_SHIFT | 0xFFU)
-_Static_assert(REACH_GATEWAY == REACH_MASK, "a reach has two bits");
+static_assert(REACH_GATEWAY == REACH_MASK, "a reach has two bits");
 
 /* The traits. Bits without a meaning are ignored [SPEC F3]. */
 #define TRAIT_WEBHOOK 1U
@@ -48,7 +48,7 @@ _Static_assert(REACH_GATEWAY == REACH_MASK, "a reach has two bits");
 #define UNAFFECTED_SHIFT 3U
 #define SECONDS_SHIFT    4U
 #define DELAY_MAX        ((uint64_t)UINT16_MAX << SECONDS_SHIFT | 0xFU)
-_Static_assert(DELAY_KIND_COUNT <= KIND_MASK + 1U, "a kind of delay has three bits");
+static_assert(DELAY_KIND_COUNT <= KIND_MASK + 1U, "a kind of delay has three bits");
 
 static const struct cursor_range any_id = {0, UINT32_MAX};
 static const struct cursor_range nonzero_id = {1, UINT32_MAX};

@@ -2,7 +2,6 @@
 /* record: converts between struct record and the bytes that are signed, [SPEC F1] to [SPEC F6]. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/record.h"

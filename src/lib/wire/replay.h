@@ -2,8 +2,6 @@
 /* replay: detects replayed counters as in RFC 6479 [SPEC D5], and measures loss. */
 #pragma once
 
-#include <stdbool.h>
-
 #include "wire/wire.h"
 
 #define REPLAY_WINDOW 64U /* a counter this far behind the newest is rejected */

@@ -13,7 +13,7 @@ static const char *const drop_names[] = {
     DROPS(X)
 #undef X
 };
-_Static_assert(ARRAY_SIZE(drop_names) == DROP_COUNT, "every drop has a name");
+static_assert(ARRAY_SIZE(drop_names) == DROP_COUNT, "every drop has a name");
 
 const char *drop_name(enum drop drop)
 {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: MIT
 #pragma once
 
-#include <stdbool.h>
-
 /* Moves the process into a new network namespace with the kernel's default settings. Without
  * privileges it first becomes root of a new user namespace. Returns false if the machine allows
  * neither. */

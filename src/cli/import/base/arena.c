@@ -8,13 +8,13 @@
 #include <string.h>
 
 #define BLOCK_BYTES 65536U
-#define ALIGNMENT   _Alignof(max_align_t)
+#define ALIGNMENT   alignof(max_align_t)
 
 struct arena_block {
     struct arena_block *next;
     size_t size;
     size_t used;
-    _Alignas(max_align_t) char bytes[];
+    alignas(max_align_t) char bytes[];
 };
 
 void arena_clear(struct arena *arena)

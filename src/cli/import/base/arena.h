@@ -5,7 +5,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define ARENA_BYTES_MAX (32U * 1024 * 1024)

@@ -3,8 +3,6 @@
  * a pipeline is one command. */
 #pragma once
 
-#include <stdbool.h>
-
 #define SHELL_WORDS_MAX  32
 #define SHELL_WORD_BYTES 256
 

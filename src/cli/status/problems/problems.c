@@ -9,7 +9,6 @@
 #include "shared/duration.h"
 #include "shared/json_field.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

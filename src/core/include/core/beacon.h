@@ -7,7 +7,6 @@
 
 #include "common/cluster.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CONTACT_NAME_MAX      NAME_LENGTH_MAX

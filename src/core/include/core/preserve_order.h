@@ -2,7 +2,6 @@
 /* preserve_order: orders and reports about a VIP's preserved TCP connections [SPEC R70..R73]. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/cluster.h"

@@ -9,7 +9,6 @@
 
 #include "conf/conf.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <uv.h>
 

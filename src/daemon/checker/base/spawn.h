@@ -8,7 +8,6 @@
 #include "conf/conf.h"
 #include "script/script.h"
 
-#include <stdbool.h>
 #include <uv.h>
 
 /* A program is killed if it prints more than this. No limit applies with `spares_descendants`,

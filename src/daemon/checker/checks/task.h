@@ -9,8 +9,6 @@
 #include "base/spawn.h"
 #include "checks/checks.h"
 
-#include <stdbool.h>
-
 /* A kind of check. Only `start` is required. */
 struct task_kind {
     size_t state_size; /* size of `task->state`, which starts out zeroed */

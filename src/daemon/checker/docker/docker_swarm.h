@@ -11,7 +11,6 @@
 
 #include "ipc/checker.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #include "ipc/pool.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define LABEL_ADDRESS         "vipgossip.address"
 #define LABEL_PORTS           "vipgossip.ports"

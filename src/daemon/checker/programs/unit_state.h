@@ -2,7 +2,6 @@
 /* Reads the output of `systemctl show`, and decides whether a VIP's units are down. No I/O. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The option of `systemctl show` that requests what unit_state_read() needs. */

@@ -50,14 +50,14 @@ struct condition {
     uint8_t address[16];
     struct inet_diag_bc_op accept;
 };
-_Static_assert(sizeof(struct condition) == 32 &&
-                   offsetof(struct condition, address) ==
-                       sizeof(struct inet_diag_bc_op) + sizeof(struct inet_diag_hostcond),
-               "as the kernel reads it");
+static_assert(sizeof(struct condition) == 32 &&
+                  offsetof(struct condition, address) ==
+                      sizeof(struct inet_diag_bc_op) + sizeof(struct inet_diag_hostcond),
+              "as the kernel reads it");
 
 /* The number of conditions that fit into one netlink attribute. */
 #define CONDITIONS_MAX 1000
-_Static_assert(CONDITIONS_MAX >= CONF_ADDRESSES_MAX, "the VIPs have no more addresses");
+static_assert(CONDITIONS_MAX >= CONF_ADDRESSES_MAX, "the VIPs have no more addresses");
 
 static struct condition condition_of(const struct conf_address *address, size_t after)
 {

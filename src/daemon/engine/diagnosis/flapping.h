@@ -4,8 +4,6 @@
 
 #include "core/mono.h"
 
-#include <stdbool.h>
-
 /* One incident can take down several nodes in turn, and then the VIP. Another incident begins only
  * when one of those failures happens again. */
 struct failures {

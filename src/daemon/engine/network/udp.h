@@ -30,7 +30,7 @@ struct path {
     union endpoint to;
 };
 
-_Static_assert(PATHS_FROM_MAX <= UINT8_MAX, "a path's number fits");
+static_assert(PATHS_FROM_MAX <= UINT8_MAX, "a path's number fits");
 
 struct paths {
     uint8_t node_count;

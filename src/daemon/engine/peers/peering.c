@@ -12,7 +12,7 @@
 
 #define ADDRESSES_EVERY_S 3
 
-_Static_assert(IPC_SEEDS_MAX + IPC_MANAGERS_MAX <= DISCOVERY_SEEDS_MAX, "all seeds have room");
+static_assert(IPC_SEEDS_MAX + IPC_MANAGERS_MAX <= DISCOVERY_SEEDS_MAX, "all seeds have room");
 
 /* Describes how to add a node to a cluster that has a fixed list of nodes. A configuration from
  * environment variables cannot be reloaded, so it needs a restart. */

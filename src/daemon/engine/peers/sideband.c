@@ -6,7 +6,7 @@
 #include "log/log.h"
 #include "wire/parcel.h"
 
-_Static_assert(IPC_PARCEL_MAX <= WIRE_PARCEL_MAX, "a parcel fits into a datagram");
+static_assert(IPC_PARCEL_MAX <= WIRE_PARCEL_MAX, "a parcel fits into a datagram");
 
 static void on_report(void *arg, struct event *event)
 {
@@ -79,7 +79,7 @@ void parcels_step(struct engine *engine)
         keeper_link_remove(&engine->links.keeper, vip);
 }
 
-_Static_assert(WIRE_WILL_MAX <= IPC_WILL_BYTES_MAX, "a last will fits into its message");
+static_assert(WIRE_WILL_MAX <= IPC_WILL_BYTES_MAX, "a last will fits into its message");
 
 void will_compose(void *arg, uint8_t node, struct ipc_will *ret)
 {

@@ -25,10 +25,10 @@ enum tenant_state {
 };
 
 /* A tenant takes at most 128 bytes, and 8 more for each port. */
-_Static_assert(INVENTORY_TENANTS_MAX * (128 + 8 * IPC_PORTS_MAX) +
-                       2 * sizeof(struct ipc_mistake[IPC_MISTAKES_MAX]) <
-                   INVENTORY_BYTES_MAX,
-               "the largest inventory fits");
+static_assert(INVENTORY_TENANTS_MAX * (128 + 8 * IPC_PORTS_MAX) +
+                      2 * sizeof(struct ipc_mistake[IPC_MISTAKES_MAX]) <
+                  INVENTORY_BYTES_MAX,
+              "the largest inventory fits");
 
 static int append(void *arg, const char *bytes, size_t length)
 {

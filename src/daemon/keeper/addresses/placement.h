@@ -4,7 +4,6 @@
 
 #include "common/cluster.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct keeper;

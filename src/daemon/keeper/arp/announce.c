@@ -24,7 +24,7 @@
 
 /* Addresses per batch; an address needs up to two frames. */
 #define BATCH_ADDRESSES 16U
-_Static_assert(2 * BATCH_ADDRESSES <= PACKET_FRAMES_MAX, "a batch is sent at once");
+static_assert(2 * BATCH_ADDRESSES <= PACKET_FRAMES_MAX, "a batch is sent at once");
 
 /* Delay after a full transmit queue; enough for a few hundred frames to leave. */
 #define QUEUE_WAIT_NS NS_PER_MS

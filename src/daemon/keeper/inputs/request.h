@@ -2,8 +2,6 @@
 /* request: handles the engine's messages. */
 #pragma once
 
-#include <stdbool.h>
-
 struct keeper;
 
 /* Handles the engine's pending messages. */

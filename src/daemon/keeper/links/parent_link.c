@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(sizeof(union ipc_parent_message) < RESIDENT_BLOCK_MAX, "a reload's offer is locked");
+static_assert(sizeof(union ipc_parent_message) < RESIDENT_BLOCK_MAX, "a reload's offer is locked");
 
 static void fill_report(const struct keeper *keeper, struct ipc_keeper_state *ret)
 {

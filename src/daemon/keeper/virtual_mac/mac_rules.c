@@ -442,7 +442,7 @@ struct leftovers {
     struct netlink route;
     bool has_mark;                    /* see kernel_address_is_ours() */
     char guard[MAC_RULES_NAME_BYTES]; /* empty: none was found */
-    _Alignas(struct nlmsghdr) char buffer[NETLINK_SEND_BYTES];
+    alignas(struct nlmsghdr) char buffer[NETLINK_SEND_BYTES];
 };
 
 /* Finds a guard table without a matching link table; a running keeper has both. */

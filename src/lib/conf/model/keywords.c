@@ -200,7 +200,7 @@ const struct conf_keyword conf_keywords[] = {
 };
 // clang-format on
 
-_Static_assert(ARRAY_SIZE(conf_keywords) <= CONF_KEYWORDS_MAX, "raise CONF_KEYWORDS_MAX");
+static_assert(ARRAY_SIZE(conf_keywords) <= CONF_KEYWORDS_MAX, "raise CONF_KEYWORDS_MAX");
 
 const struct conf_keyword *conf_keyword(enum conf_section section, const char *name)
 {

@@ -12,8 +12,8 @@ struct slot_map {
     uint8_t count; /* number of slots, including empty ones */
 };
 
-_Static_assert(VIPS_MAX <= NODES_MAX && CHECKS_MAX <= NODES_MAX,
-               "a map has room for VIPs and checks");
+static_assert(VIPS_MAX <= NODES_MAX && CHECKS_MAX <= NODES_MAX,
+              "a map has room for VIPs and checks");
 
 static int find_node(const struct conf_reload *reload, unsigned after)
 {

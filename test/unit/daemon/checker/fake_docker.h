@@ -7,7 +7,6 @@
 #ifndef FAKE_DOCKER_H
 #define FAKE_DOCKER_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define FAKE_DOCKER_PATHS   6

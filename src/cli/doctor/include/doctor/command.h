@@ -4,7 +4,6 @@
 
 #include "shared/invocation.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 int doctor_command(const struct invocation *invocation);

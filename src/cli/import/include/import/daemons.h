@@ -3,7 +3,6 @@
 #pragma once
 
 #include <limits.h>
-#include <stdbool.h>
 
 struct daemon_options {
     char root[PATH_MAX];  /* leads to the directory that the process sees as / */

@@ -4,7 +4,6 @@
 
 #include "conf/conf.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Returns the line of a shell script that plainly stops or kills keepalived, and after which the

@@ -5,7 +5,6 @@
 #include "conf/conf.h"
 #include "import/daemons.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Each time is 0 if it is not set, or unknown. */

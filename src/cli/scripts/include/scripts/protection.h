@@ -7,7 +7,6 @@
 
 #include <limits.h>
 #include <pwd.h>
-#include <stdbool.h>
 
 /*
  * Resolves `path` as the kernel does, and returns true if only root can replace it. Unless `user`

@@ -4,8 +4,6 @@
 
 #include "conf/endpoint.h"
 
-#include <stdbool.h>
-
 #define LISTEN_PORT_DEFAULT 9712
 #define LISTEN_TEXT_MAX     80
 

@@ -6,7 +6,6 @@
 
 #include "metrics/metrics.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define REQUEST_NAMES_MAX 32

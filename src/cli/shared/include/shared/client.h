@@ -7,7 +7,6 @@
 #pragma once
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #define CLIENT_VALUE_BYTES_MAX (4U * 1024U * 1024U)

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <pwd.h>
-#include <stdbool.h>
 #include <sys/stat.h>
 
 /* Returns whether the file's mode grants the user `bit`: 4 to read, 2 to write, 1 to execute. */

@@ -2,7 +2,6 @@
 /* invocation: the arguments and exit codes of the subcommands of `vipgossip`. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

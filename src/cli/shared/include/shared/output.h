@@ -2,7 +2,6 @@
 /* output: reads the standard output of another program. Unlike popen(), it uses no shell. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/types.h>
 

@@ -8,7 +8,6 @@
 
 #include "status/snapshot.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 
 struct advice_text {

@@ -4,8 +4,6 @@
 
 #include "status/snapshot.h"
 
-#include <stdbool.h>
-
 /* Key and cluster name mismatches older than this are ignored: a peer that is still misconfigured
  * causes a new one with every heartbeat. */
 #define PEER_RECENT_MS 60000

@@ -9,7 +9,6 @@
 
 #include <assert.h>
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Long enough for a daemon to restart, and for hosts that boot together to come up. */
 #define GRACE_MS 10000

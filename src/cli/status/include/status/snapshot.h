@@ -13,7 +13,6 @@
 #include "shared/invocation.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 /* bits: sets of nodes, VIPs or checks, as one bit per slot. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Removes the lowest bit from `set`, and stores its index. Returns false if the set is empty. */

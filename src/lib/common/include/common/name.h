@@ -2,7 +2,6 @@
 /* name: the names of clusters, nodes and VIPs. */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

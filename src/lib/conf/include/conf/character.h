@@ -2,7 +2,6 @@
 /* Unicode characters that are easy to paste into a file and hard to see there. */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Returns true for white space, including non-breaking and wide spaces and the byte order mark. */

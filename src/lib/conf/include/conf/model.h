@@ -11,7 +11,6 @@
 
 #include "common/bits.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/socket.h>

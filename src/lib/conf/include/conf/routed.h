@@ -7,7 +7,6 @@
 
 #include "conf/conf.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 static inline bool conf_is_routed(const char *interface)

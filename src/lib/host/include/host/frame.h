@@ -4,7 +4,6 @@
 
 #include "conf/conf.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,8 +2,6 @@
 /* installed: whether systemd manages vipgossipd here. `root` is "", or a test's directory. */
 #pragma once
 
-#include <stdbool.h>
-
 bool installed_has_systemd(const char *root);
 
 /* Returns the path of vipgossipd.service, without `root`, or NULL. */

@@ -7,7 +7,6 @@
 
 #include "conf/conf.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

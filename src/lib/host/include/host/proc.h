@@ -2,8 +2,6 @@
 /* proc: walks the process list. Async-signal-safe, for use in a fork of a threaded program. */
 #pragma once
 
-#include <stdbool.h>
-
 /* Receives a process ID in decimal. Returns false to end the walk. */
 typedef bool proc_visit(void *arg, const char *pid);
 

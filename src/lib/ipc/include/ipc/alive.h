@@ -6,7 +6,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The keeper's watchdog interval while it holds addresses, and while it holds none. */

@@ -7,7 +7,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -25,7 +24,7 @@ struct archive_slot {
     char event[ARCHIVE_EVENT_MAX]; /* zero beyond `length` */
 };
 
-_Static_assert(sizeof(struct archive_slot) == ARCHIVE_SLOT_BYTES, "no padding");
+static_assert(sizeof(struct archive_slot) == ARCHIVE_SLOT_BYTES, "no padding");
 
 /* Returns true for a single map with string keys and string, integer, boolean or nil values. */
 bool archive_is_event(const char *bytes, size_t length);

@@ -58,7 +58,7 @@ struct ipc_result {
     uint32_t generation;         /* generation of the checker's configuration */
     char detail[IPC_DETAIL_MAX]; /* human-readable */
 };
-_Static_assert(sizeof(struct ipc_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX, "no padding");
+static_assert(sizeof(struct ipc_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX, "no padding");
 
 enum ipc_service_state {
     IPC_SERVICE_UNKNOWN, /* before the first message */
@@ -78,9 +78,9 @@ struct ipc_service {
     char detail[IPC_DETAIL_MAX];
     char unit[CONF_UNIT_MAX + 1]; /* the unit that is down after it had started, or empty */
 };
-_Static_assert(sizeof(struct ipc_service) ==
-                   CONF_NAME_MAX + 1 + 8 + IPC_DETAIL_MAX + CONF_UNIT_MAX + 1,
-               "no padding");
+static_assert(sizeof(struct ipc_service) ==
+                  CONF_NAME_MAX + 1 + 8 + IPC_DETAIL_MAX + CONF_UNIT_MAX + 1,
+              "no padding");
 
 /* Exit codes and output prefixes of a hook that moves addresses; see vipgossip.conf(5). With
  * IPC_HOOK_NOT_MOVED the output may begin with "wait=SECONDS ". A "found=" prefix may follow. */
@@ -117,8 +117,8 @@ struct ipc_hook_result {
     uint32_t wait_s; /* the minimum delay before the next call */
     char detail[IPC_DETAIL_MAX];
 };
-_Static_assert(sizeof(struct ipc_hook_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX,
-               "no padding");
+static_assert(sizeof(struct ipc_hook_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX,
+              "no padding");
 
 struct ipc_notify {
     uint16_t section; /* index among the VIP's notify sections */
@@ -143,9 +143,9 @@ struct ipc_notify_result {
     char script[CONF_PATH_MAX + 1];
     char detail[IPC_DETAIL_MAX];
 };
-_Static_assert(sizeof(struct ipc_notify_result) ==
-                   16 + CONF_NAME_MAX + 1 + CONF_PATH_MAX + 1 + IPC_DETAIL_MAX,
-               "no padding");
+static_assert(sizeof(struct ipc_notify_result) ==
+                  16 + CONF_NAME_MAX + 1 + CONF_PATH_MAX + 1 + IPC_DETAIL_MAX,
+              "no padding");
 
 #define IPC_MANAGERS_MAX 16
 
@@ -178,10 +178,10 @@ struct ipc_swarm {
     struct conf_address managers[IPC_MANAGERS_MAX]; /* their addresses; workers know them too */
     struct ipc_stack stack;
 };
-_Static_assert(sizeof(struct ipc_swarm) == CONF_NAME_MAX + 1 + 40 + 16 * SWARM_EXCEPTIONS_MAX +
-                                               IPC_MANAGERS_MAX * sizeof(struct conf_address) + 8 +
-                                               NODES_MAX * (8 + CONF_NAME_MAX + 1),
-               "no padding");
+static_assert(sizeof(struct ipc_swarm) == CONF_NAME_MAX + 1 + 40 + 16 * SWARM_EXCEPTIONS_MAX +
+                                              IPC_MANAGERS_MAX * sizeof(struct conf_address) + 8 +
+                                              NODES_MAX * (8 + CONF_NAME_MAX + 1),
+              "no padding");
 
 union ipc_checker_report {
     uint16_t type;
@@ -229,10 +229,10 @@ struct ipc_hook_call {
     char service[CONF_NAME_MAX + 1];  /* the service that has a pool address */
     struct conf_address addresses[];
 };
-_Static_assert(sizeof(struct ipc_hook_call) == 8 + sizeof(struct ipc_notify) + IPC_HOOK_STATE_MAX +
-                                                   IPC_HOOK_REASON_MAX + 5 * (CONF_NAME_MAX + 1),
-               "no padding");
-_Static_assert(sizeof(struct conf_address) == 18, "no padding");
+static_assert(sizeof(struct ipc_hook_call) == 8 + sizeof(struct ipc_notify) + IPC_HOOK_STATE_MAX +
+                                                  IPC_HOOK_REASON_MAX + 5 * (CONF_NAME_MAX + 1),
+              "no padding");
+static_assert(sizeof(struct conf_address) == 18, "no padding");
 
 #define IPC_HOOK_BYTES_MAX \
     (sizeof(struct ipc_hook_call) + CONF_ADDRESSES_MAX * sizeof(struct conf_address))
@@ -254,7 +254,7 @@ struct ipc_neighbour {
     uint8_t mac[6];
     int16_t error; /* errno, or 0 */
 };
-_Static_assert(sizeof(struct ipc_neighbour) == 28, "no padding");
+static_assert(sizeof(struct ipc_neighbour) == 28, "no padding");
 
 /* Copies `text` into a field of `size` bytes: truncated, cleaned by utf8_clean() and padded with
  * NULs. */

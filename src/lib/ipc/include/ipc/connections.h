@@ -84,9 +84,9 @@ struct ipc_egress_counts {
     uint32_t bypassing[VIPS_MAX]; /* the senders' connections that have another source address */
 };
 
-_Static_assert(sizeof(struct ipc_preserve_order) == 64 &&
-                   sizeof(struct ipc_preserve_report) == 32 + 2 * NODES_MAX,
-               "no padding is left to the compiler");
+static_assert(sizeof(struct ipc_preserve_order) == 64 &&
+                  sizeof(struct ipc_preserve_report) == 32 + 2 * NODES_MAX,
+              "no padding is left to the compiler");
 
 union ipc_preserve_message {
     uint16_t type; /* enum ipc_connections_type */

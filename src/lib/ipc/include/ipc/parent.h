@@ -104,5 +104,5 @@ struct ipc_keeper_state {
     char interfaces[VIPS_MAX][16]; /* the current interface of each VIP */
 };
 
-_Static_assert(sizeof(union ipc_parent_message) == sizeof(struct ipc_reload),
-               "the keys begin where the union ends");
+static_assert(sizeof(union ipc_parent_message) == sizeof(struct ipc_reload),
+              "the keys begin where the union ends");

@@ -2,7 +2,6 @@
 /* launch: starts, kills and reaps processes. No other module calls fork() or posix_spawn(). */
 #pragma once
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

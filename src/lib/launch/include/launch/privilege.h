@@ -10,7 +10,6 @@
 #include "conf/conf.h"
 
 #include <pwd.h>
-#include <stdbool.h>
 #include <sys/stat.h>
 #include <sys/types.h>
 

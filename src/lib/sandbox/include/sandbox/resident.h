@@ -8,8 +8,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 /* A larger allocation may stay unlocked, and is given back when it is freed. It must be
  * short-lived, such as a reply with all events. */
 #define RESIDENT_BLOCK_MAX (256 * 1024)

@@ -8,8 +8,6 @@
 
 #include "conf/model.h"
 
-#include <stdbool.h>
-
 struct executed_file {
     const char *path;   /* absolute, unless it is a name that SCRIPT_PATH lacks */
     const char *script; /* the script whose #! line leads to this file, or NULL */

@@ -2,8 +2,6 @@
 /* ping: finds checks that run ping, which needs a privilege that checks do not have. */
 #pragma once
 
-#include <stdbool.h>
-
 /* Returns true if the command, or a script that it starts by an absolute path, seems to run ping.
  * `arguments` ends with NULL. Async-signal-safe, but reading a script may block. */
 bool ping_is_run_by(const char *const *arguments);

@@ -7,7 +7,6 @@
 #pragma once
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Appends as much as fits. */

@@ -7,8 +7,6 @@
  */
 #pragma once
 
-#include <stdbool.h>
-
 #define SECRET_HIDDEN "(hidden)"
 
 /* Returns true if `text` starts with a key: 43 base64 digits and "=". */

@@ -356,7 +356,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     if (event->type == EVENT_MESSAGE || event->type == EVENT_UNREACHABLE)
         linkprobe_on_packet(core, core->now);
     if (fast_receive(core, event) || fast_heartbeat(core, event)) {
-        core->actions = NULL;
+        core->actions = nullptr;
         return;
     }
     /* Run the arbiters if a message arrives at a deadline, because this step recomputes the
@@ -391,7 +391,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
     vip_extend_leases(core);
     set_deadline(core, timer);
     assert_invariants(core);
-    core->actions = NULL;
+    core->actions = nullptr;
 }
 
 struct mono core_deadline(const struct core *core)

@@ -69,7 +69,7 @@ static void handle_leave(struct core *core, uint8_t node)
 struct record_update {
     uint8_t node;
     uint32_t busy;               /* bitmask of VIPs that the node had before [SPEC R94] */
-    const struct record *before; /* the previous record; NULL for a renewal */
+    const struct record *before; /* the previous record; nullptr for a renewal */
     struct mono sent;
 };
 
@@ -80,7 +80,7 @@ static void apply_record(struct core *core, const struct message_in *message,
     uint8_t peer = message->peer;
     uint8_t node = update->node;
     const struct member *member = &core->members[node];
-    bool is_new = update->before != NULL && !means_the_same(update->before, &member->record);
+    bool is_new = update->before != nullptr && !means_the_same(update->before, &member->record);
     records_note_arrival(core, node, message, update->sent);
     core->dirty |= is_new;
     core->actions->has_news |= is_new;
@@ -95,7 +95,7 @@ static void apply_record(struct core *core, const struct message_in *message,
         members_set_state(core, node, MEMBER_ALIVE, REASON_HEARD);
     records_prefer_relay(core, node, peer);
     gossip_pass_on(core, node, peer);
-    if (update->before != NULL)
+    if (update->before != nullptr)
         gossip_start_relaying(core, node, update->before);
     split_brain_reply(core, node);
     split_brain_introduce(core, node, peer == node, is_new);

@@ -45,7 +45,7 @@ struct beat {
 /* Each heartbeat finds the caches cold, so the fields that it needs come before the tables. */
 struct core {
     /* Written by: any part */
-    struct actions *actions; /* output of the current step; NULL between steps */
+    struct actions *actions; /* output of the current step; nullptr between steps */
     struct core_counters counters;
     bool dirty;          /* an input of the election has changed */
     uint64_t link_first; /* bitmask of VIPs whose struct record_link goes out next */
@@ -143,17 +143,17 @@ struct core {
     uint64_t random_count;
 };
 
-/* Returns true if the entry claims or holds its VIP. `entry` may be NULL. */
+/* Returns true if the entry claims or holds its VIP. `entry` may be nullptr. */
 static inline bool entry_claims_or_holds(const struct record_vip *entry)
 {
-    return entry != NULL && (entry->state == VIP_CLAIMING || entry->state == VIP_HOLDING);
+    return entry != nullptr && (entry->state == VIP_CLAIMING || entry->state == VIP_HOLDING);
 }
 
 /* Returns true if the entry's author may have the addresses. A node reports standby or fault only
- * after its kernel has confirmed the removal [SPEC R62, R69]. `entry` may be NULL. */
+ * after its kernel has confirmed the removal [SPEC R62, R69]. `entry` may be nullptr. */
 static inline bool entry_has_vip(const struct record_vip *entry)
 {
-    return entry != NULL && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
+    return entry != nullptr && entry->state != VIP_STANDBY && entry->state != VIP_FAULT;
 }
 
 /* Returns true if the entry's author, whose record has `flags`, is healthy for the VIP. */
@@ -162,10 +162,10 @@ static inline bool entry_is_healthy(const struct record_vip *entry, uint8_t flag
     return (flags & RECORD_HEALTHY) != 0 && entry->unhealthy == 0;
 }
 
-/* Returns true if the entry has one of the contact flags. `entry` may be NULL. */
+/* Returns true if the entry has one of the contact flags. `entry` may be nullptr. */
 static inline bool entry_has_contact(const struct record_vip *entry, unsigned flags)
 {
-    return entry != NULL && (entry->contact.flags & flags) != 0;
+    return entry != nullptr && (entry->contact.flags & flags) != 0;
 }
 
 /* Is `at` less than `span_ns` ago? A time of 0 stands for "never", and is not recent. */

@@ -162,7 +162,7 @@ static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint
         return CAUSE_NODE_STOPPED;
     if (!members_is_live(core, node))
         return CAUSE_NODE_LOST;
-    if (entry == NULL)
+    if (entry == nullptr)
         return CAUSE_NOT_READY;
     if (entry->state == VIP_FAULT)
         return CAUSE_FAULT;
@@ -250,7 +250,7 @@ static enum verdict_cause find_standby_obstacle(const struct subject *subject,
     for (size_t i = 0; i < ARRAY_SIZE(obstacles); i++) {
         EACH_BIT (node, finding->nodes[obstacles[i]]) {
             const struct record_vip *entry = members_entry(subject->core, node, subject->vip);
-            if (entry != NULL &&
+            if (entry != nullptr &&
                 (entry->ready != VIP_READY_NO || entry->service != ID_NONE ||
                  awaits_startup(entry)) &&
                 !tenancy_competes(entry, owner))
@@ -316,7 +316,7 @@ static struct finding judge_holder(const struct subject *subject)
     const uint64_t occupied = core_view_occupied(core, vip);
     const bool is_untested = reach_is_untested(core, vip, subject->holder);
 
-    ASSERT(entry != NULL);
+    ASSERT(entry != nullptr);
     if (holders != holder)
         return passing(found(VERDICT_DOWN, CAUSE_SPLIT_BRAIN, holders));
     if (in_conflict || occupied != 0)
@@ -361,7 +361,7 @@ static bool may_serve_without_holding(const struct subject *subject, uint64_t oc
     const struct core *core = subject->core;
     EACH_BIT (node, occupied & core->config.vips[subject->vip].candidates) {
         const struct record_vip *entry = members_entry(core, node, subject->vip);
-        if (occupied != BIT(node) || entry == NULL)
+        if (occupied != BIT(node) || entry == nullptr)
             continue;
         const bool has_link = !entry_has_contact(entry, CONTACT_CUT_OFF) &&
                               !(node == core->config.self && subject->facts->link_failed);

@@ -174,7 +174,7 @@ void core_view_node(const struct core *core, uint8_t node, struct mono now, stru
         .hears_me = known && member->hears_me,
         .crashed = known && members_has_crashed(core, node),
         .config_same = known && member->record.config == core->config.config,
-        .record = known ? &member->record : NULL,
+        .record = known ? &member->record : nullptr,
     };
 }
 
@@ -254,7 +254,7 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
     struct standby_view ret = {0};
     EACH_BIT (node, others & core->config.vips[vip].candidates) {
         const struct record_vip *entry = members_entry(core, node, vip);
-        if (entry == NULL ||
+        if (entry == nullptr ||
             (lease_is_needed(core, vip) && !would_get_votes(core, vip, node, others)))
             continue;
         const uint8_t tier = election_tier(core, vip, node);

@@ -47,7 +47,7 @@ static void add(struct server *server, int fd)
 static int open_port(int type, const char *port)
 {
     const struct sockaddr_in6 any = {.sin6_family = AF_INET6,
-                                     .sin6_port = htons((uint16_t)strtoul(port, NULL, 10))};
+                                     .sin6_port = htons((uint16_t)strtoul(port, nullptr, 10))};
     const int fd = socket(AF_INET6, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 
     if (fd < 0 || bind(fd, (const struct sockaddr *)&any, sizeof any) < 0 ||
@@ -89,7 +89,7 @@ static void serve(struct server *server)
             continue;
         }
         if (i < server->listeners && i % 2 == 0) {
-            const int connection = accept4(fd, NULL, NULL, SOCK_CLOEXEC);
+            const int connection = accept4(fd, nullptr, nullptr, SOCK_CLOEXEC);
 
             if (connection >= 0) {
                 add(server, connection);
@@ -110,7 +110,7 @@ int main(int argc, char **argv)
         return 2;
     }
     (void)signal(SIGALRM, leave);
-    (void)signal(SIGTERM, getenv("LINGER") != NULL ? linger : leave);
+    (void)signal(SIGTERM, getenv("LINGER") != nullptr ? linger : leave);
     server.name = argv[1];
     (void)gethostname(server.hostname, sizeof server.hostname - 1);
     for (int i = 2; i < argc; i++) {

@@ -46,7 +46,7 @@ static void *allocate(size_t bytes)
 {
     void *memory = malloc(bytes); /* touched as far as it is used */
 
-    if (memory == NULL) {
+    if (memory == nullptr) {
         (void)fail("memory");
     }
     return memory;
@@ -122,7 +122,7 @@ static void nap_until(int64_t until_ns)
 {
     const struct timespec at = {.tv_sec = until_ns / NS_PER_S, .tv_nsec = until_ns % NS_PER_S};
 
-    (void)clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &at, NULL);
+    (void)clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &at, nullptr);
 }
 
 /* With a rate, one batch at a time and a nap where it is ahead; without, one after the other. */
@@ -184,7 +184,7 @@ static void sink(uint16_t port)
     (void)printf("ready\n");
     (void)fflush(stdout);
     while (poll(fds, 2, -1) > 0 && fds[0].revents == 0) {
-        int count = recvmmsg(fds[1].fd, messages, SINK_BATCH, MSG_DONTWAIT, NULL);
+        int count = recvmmsg(fds[1].fd, messages, SINK_BATCH, MSG_DONTWAIT, nullptr);
 
         received += count > 0 ? count : 0;
     }

@@ -14,15 +14,16 @@
 
 int main(int argc, char **argv)
 {
-    const long size = argc == 3 ? strtol(argv[1], NULL, 10) : 0;
-    const long rate = argc == 3 ? strtol(argv[2], NULL, 10) : 0;
+    const long size = argc == 3 ? strtol(argv[1], nullptr, 10) : 0;
+    const long rate = argc == 3 ? strtol(argv[2], nullptr, 10) : 0;
 
     if (size <= 0 || rate <= 0) {
         (void)fputs("usage: vg-hog MIB MIB_PER_SECOND\n", stderr);
         return 2;
     }
     for (long used = 1; used <= size; used++) {
-        void *block = mmap(NULL, MIB, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+        void *block =
+            mmap(nullptr, MIB, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
         if (block == MAP_FAILED) {
             perror("vg-hog");

@@ -124,7 +124,7 @@ static void wait_until(struct client *client, int64_t until_ns)
         if (left_ns <= 0) {
             return;
         }
-        if (ppoll(&poll_fd, 1, &left, NULL) > 0) {
+        if (ppoll(&poll_fd, 1, &left, nullptr) > 0) {
             receive_all(client);
         }
     }
@@ -140,7 +140,7 @@ static void record_stalls(struct stalls *stalls)
         int64_t before_ns = probe_now_ns();
         int64_t late_ns;
 
-        (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &nap, NULL);
+        (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &nap, nullptr);
         late_ns = probe_now_ns() - before_ns - NAP_NS;
         if (late_ns > stalls->late_ns_max) {
             stalls->late_ns_max = late_ns;
@@ -154,7 +154,7 @@ static void record_stalls(struct stalls *stalls)
 static struct stalls *start_recorder(pid_t *ret_pid)
 {
     struct stalls *stalls =
-        mmap(NULL, sizeof *stalls, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        mmap(nullptr, sizeof *stalls, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
     if (stalls == MAP_FAILED) {
         perror("vg-ping: mmap");
@@ -281,7 +281,7 @@ int main(int argc, char **argv)
     const struct sigaction stop = {.sa_handler = on_signal};
     const struct sched_param priority = {.sched_priority = REALTIME_PRIO};
     int seconds = argc >= 4 ? atoi(argv[3]) : SECONDS_MAX;
-    double rate = argc >= 5 ? strtod(argv[4], NULL) : 1;
+    double rate = argc >= 5 ? strtod(argv[4], nullptr) : 1;
     int port = argc >= 3 ? atoi(argv[2]) : 0;
     pid_t recorder = -1;
     bool realtime;
@@ -300,8 +300,8 @@ int main(int argc, char **argv)
         (void)fprintf(stderr, "vg-ping: %s is no address\n", argv[1]);
         return 2;
     }
-    (void)sigaction(SIGTERM, &stop, NULL);
-    (void)sigaction(SIGINT, &stop, NULL);
+    (void)sigaction(SIGTERM, &stop, nullptr);
+    (void)sigaction(SIGINT, &stop, nullptr);
     client.stalls = start_recorder(&recorder);
     realtime = sched_setscheduler(0, SCHED_RR, &priority) == 0;
     run(&client, probe_now_ns() + seconds * NS_PER_S);

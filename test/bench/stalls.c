@@ -33,7 +33,7 @@ static void watch(int processor)
         int64_t due_ns = probe_now_ns() + NAP_NS;
         int64_t now_ns;
 
-        (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &nap, NULL);
+        (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &nap, nullptr);
         now_ns = probe_now_ns();
         if (now_ns - due_ns > STALL_NS) {
             (void)printf("%lld %lld\n", (long long)due_ns, (long long)now_ns);

@@ -123,7 +123,7 @@ int main(int argc, char **argv)
     struct message_in *message = calloc(1, sizeof(*message));
     struct sent *sent = calloc(1, sizeof(*sent));
 
-    must(message != NULL && sent != NULL && holder->core->arbiters[0].state == VIP_HOLDING);
+    must(message != nullptr && sent != nullptr && holder->core->arbiters[0].state == VIP_HOLDING);
     for (int i = 0; i < beats; i++) {
         const struct mono now = core_beat_deadline(holder->core);
         const uint64_t later_ns = now.ns - cluster_local(cluster, 0);

@@ -63,7 +63,7 @@ static void assign_id(const char *name, int id)
     struct nl_msg *request = nlmsg_alloc_simple(RTM_NEWNSID, 0);
     struct rtgenmsg family = {.rtgen_family = AF_UNSPEC};
 
-    if (socket == NULL || request == NULL || nl_connect(socket, NETLINK_ROUTE) < 0 ||
+    if (socket == nullptr || request == nullptr || nl_connect(socket, NETLINK_ROUTE) < 0 ||
         nlmsg_append(request, &family, sizeof family, NLMSG_ALIGNTO) < 0 ||
         nla_put_u32(request, NETNSA_FD, (uint32_t)open_namespace(name)) < 0 ||
         nla_put_s32(request, NETNSA_NSID, id) < 0) {
@@ -117,26 +117,26 @@ static void print_address(int64_t at_ns, const char *name, const struct nlmsghdr
     }
     /* libnl's signature lacks a const; it does not write. */
     if (nlmsg_parse((struct nlmsghdr *)(uintptr_t)header, sizeof message, attributes, IFA_MAX,
-                    NULL) < 0) {
+                    nullptr) < 0) {
         return;
     }
-    if (attributes[IFA_LABEL] != NULL &&
+    if (attributes[IFA_LABEL] != nullptr &&
         strncmp(nla_get_string(attributes[IFA_LABEL]), PARKED_LABEL, strlen(PARKED_LABEL)) == 0) {
         return;
     }
-    address = attributes[IFA_LOCAL] != NULL ? attributes[IFA_LOCAL] : attributes[IFA_ADDRESS];
-    if (address == NULL ||
-        inet_ntop(message.ifa_family, nla_data(address), text, sizeof text) == NULL) {
+    address = attributes[IFA_LOCAL] != nullptr ? attributes[IFA_LOCAL] : attributes[IFA_ADDRESS];
+    if (address == nullptr ||
+        inet_ntop(message.ifa_family, nla_data(address), text, sizeof text) == nullptr) {
         return;
     }
-    if (attributes[IFA_CACHEINFO] != NULL) {
+    if (attributes[IFA_CACHEINFO] != nullptr) {
         memcpy(&cache, nla_data(attributes[IFA_CACHEINFO]), sizeof cache);
     }
     (void)printf("%lld %s %s %s/%u valid=%lld scope=%u proto=%u\n", (long long)at_ns, name,
                  header->nlmsg_type == RTM_NEWADDR ? "add" : "del", text, message.ifa_prefixlen,
                  cache.ifa_valid == VALID_FOREVER ? -1LL : (long long)cache.ifa_valid,
                  message.ifa_scope,
-                 attributes[IFA_PROTO] != NULL ? nla_get_u8(attributes[IFA_PROTO]) : 0U);
+                 attributes[IFA_PROTO] != nullptr ? nla_get_u8(attributes[IFA_PROTO]) : 0U);
 }
 
 /* Reads and prints one datagram. Its namespace is the entry of `names` that its id selects, or the
@@ -162,7 +162,7 @@ static int read_datagram(int fd, char *const *names)
         }
         return -1;
     }
-    if (CMSG_FIRSTHDR(&datagram) != NULL) {
+    if (CMSG_FIRSTHDR(&datagram) != nullptr) {
         memcpy(&id, CMSG_DATA(CMSG_FIRSTHDR(&datagram)), sizeof id);
     }
     for (int left = (int)length; nlmsg_ok(header, left);

@@ -39,7 +39,7 @@ static void next_record(struct bench *bench, enum fixture_node node)
 static void prepare_beat(struct bench *bench, unsigned at)
 {
     next_record(bench, ALPHA);
-    bench->datagrams[at] = fixture_send(bench->fixture, ALPHA, BETA, NULL);
+    bench->datagrams[at] = fixture_send(bench->fixture, ALPHA, BETA, nullptr);
 }
 
 static void prepare_largest(struct bench *bench, unsigned at)
@@ -50,7 +50,7 @@ static void prepare_largest(struct bench *bench, unsigned at)
     own->node = small.node;
     own->incarnation = small.incarnation;
     own->seq = small.seq + 1;
-    bench->datagrams[at] = fixture_send(bench->fixture, ALPHA, BETA, NULL);
+    bench->datagrams[at] = fixture_send(bench->fixture, ALPHA, BETA, nullptr);
     *own = small;
     own->seq++;
 }
@@ -81,7 +81,7 @@ static void prepare_relayed(struct bench *bench, unsigned at)
     out.relay_count = 1;
     out.relays[0].node = GAMMA;
     next_record(bench, GAMMA);
-    const struct datagram datagram = fixture_send(bench->fixture, GAMMA, ALPHA, NULL);
+    const struct datagram datagram = fixture_send(bench->fixture, GAMMA, ALPHA, nullptr);
     if (fixture_receive(bench->fixture, ALPHA, &datagram, &bench->message) != DROP_NONE)
         abort();
     fixture_learn(bench->fixture, ALPHA, &bench->message);
@@ -103,7 +103,7 @@ static void run_ingress(struct bench *bench, unsigned at)
 
 static void run_egress(struct bench *bench, unsigned at)
 {
-    bench->datagrams[at] = fixture_send(bench->fixture, ALPHA, BETA, NULL);
+    bench->datagrams[at] = fixture_send(bench->fixture, ALPHA, BETA, nullptr);
 }
 
 static void run_egress_signing(struct bench *bench, unsigned at)
@@ -141,11 +141,11 @@ static uint64_t measure(struct bench *bench, const struct subject *subject)
 int main(void)
 {
     struct bench *bench = calloc(1, sizeof(*bench));
-    if (bench == NULL)
+    if (bench == nullptr)
         abort();
     bench->fixture = fixture_new();
     bench->datagrams = calloc(DATAGRAMS, sizeof(*bench->datagrams));
-    if (bench->datagrams == NULL)
+    if (bench->datagrams == nullptr)
         abort();
     for (unsigned n = 0; n < FIXTURE_NODES; n++) {
         struct record *record = &bench->fixture->hosts[n].core.record;

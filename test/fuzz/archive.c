@@ -19,7 +19,7 @@ static void check_event(const char *event, size_t length)
     msgpack_unpacked_init(&unpacked);
     MUST(msgpack_unpack_next(&unpacked, event, length, &offset) == MSGPACK_UNPACK_SUCCESS);
     MUST(offset == length && unpacked.data.type == MSGPACK_OBJECT_MAP);
-    json_t *json = NULL;
+    json_t *json = nullptr;
     const int result = convert_value(event, length, &offset, &json);
     MUST(result < 0 || (json_is_object(json) && offset == length)); /* refused: a key twice, say */
     json_decref(json);
@@ -41,11 +41,11 @@ static void check_slot(const char *event, size_t length, uint8_t place)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     const char *event = (const char *)bytes;
-    json_t *json = NULL;
+    json_t *json = nullptr;
     size_t taken = 0;
 
     /* The control socket has the same reader, and any bytes may come there. */
-    MUST(convert_value(event, length, &taken, &json) != 1 || (json != NULL && taken <= length));
+    MUST(convert_value(event, length, &taken, &json) != 1 || (json != nullptr && taken <= length));
     json_decref(json);
     if (length == 0 || !archive_is_event(event, length))
         return 0;

@@ -57,9 +57,9 @@ static void begin(void)
 
     config.self = (struct contact){0, name_id("a"), "a", 100, 1, {own}};
     core_config.nodes[0].id = config.self.id;
-    if (core == NULL)
+    if (core == nullptr)
         core = malloc(core_size());
-    MUST(core != NULL);
+    MUST(core != nullptr);
     event.now.ns = NS_PER_S;
     core_init(core, &core_config, event.now);
     discovery_init(&discovery, core, &config, event.now);

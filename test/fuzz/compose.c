@@ -18,8 +18,8 @@ static size_t count_nodes(const struct document_node *first, unsigned depth)
 {
     size_t ret = 0;
 
-    for (const struct document_node *one = first; one != NULL; one = one->next) {
-        MUST(depth <= DOCUMENT_DEPTH_MAX && one->key != NULL && one->text != NULL);
+    for (const struct document_node *one = first; one != nullptr; one = one->next) {
+        MUST(depth <= DOCUMENT_DEPTH_MAX && one->key != nullptr && one->text != nullptr);
         MUST(strcmp(one->key, "<<") != 0);
         ret += 1 + count_nodes(one->child, depth + 1);
     }
@@ -32,7 +32,7 @@ static void check_conf(struct notes *notes, const char *text)
 
     expand_init(&expand, notes, "");
     expand_read(&expand, "-", text);
-    MUST(expand.id_count == 0 && expand.included == NULL);
+    MUST(expand.id_count == 0 && expand.included == nullptr);
     MUST(notes->arena->is_full || expand.tree.depth == 0);
 }
 
@@ -44,13 +44,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     /* Outside the arena, so that AddressSanitizer sees a read beyond the end. */
     char *text = strndup((const char *)bytes, length);
 
-    MUST(text != NULL);
+    MUST(text != nullptr);
     const struct document document = document_read(&arena, text);
-    MUST(document.error == NULL || document.roots == NULL);
+    MUST(document.error == nullptr || document.roots == nullptr);
     MUST(count_nodes(document.roots, 0) <= DOCUMENT_NODES_MAX);
     MUST(strlen(container_strip_comments(&arena, text)) == strlen(text));
     container_read_file(&all, source_clean(&arena, text));
-    if (note_find_refusal(&notes) == NULL) {
+    if (note_find_refusal(&notes) == nullptr) {
         struct container_hosts hosts;
 
         container_hosts_find(&all, false, &hosts);

@@ -35,15 +35,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     static struct file file;
     static struct conf *conf;
     struct conf_error error = {0};
-    if (conf == NULL) {
+    if (conf == nullptr) {
         conf = malloc(sizeof(*conf));
-        MUST(conf != NULL);
+        MUST(conf != nullptr);
         file_open(&file);
         (void)unsetenv("VIPGOSSIP_NODE");
     }
     file_write(&file, bytes, length);
     memset(conf, 0xA5, sizeof(*conf));
-    const int result = conf_read_file(file.path, NULL, conf, &error);
+    const int result = conf_read_file(file.path, nullptr, conf, &error);
     conf_guard_check(result, conf, &error, file.path);
     return 0;
 }

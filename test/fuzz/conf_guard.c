@@ -92,9 +92,9 @@ static void check_core(const struct conf *conf)
     static struct core *core;
     static struct actions actions;
     struct core_config config;
-    if (core == NULL)
+    if (core == nullptr)
         core = malloc(core_size());
-    MUST(core != NULL);
+    MUST(core != nullptr);
     convert_to_core(conf, 0, &config);
     config.incarnation = 1;
     core_init(core, &config, (struct mono){NS_PER_S});
@@ -107,7 +107,7 @@ static void check_core(const struct conf *conf)
 static void note(void *arg, const char *text)
 {
     (void)arg;
-    MUST(text[0] != '\0' && strchr(text, '\n') == NULL);
+    MUST(text[0] != '\0' && strchr(text, '\n') == nullptr);
 }
 
 void conf_guard_check(int result, const struct conf *ret, const struct conf_error *error,
@@ -126,7 +126,7 @@ void conf_guard_check(int result, const struct conf *ret, const struct conf_erro
     check_nodes(ret);
     check_vips(ret);
     MUST(conf_hash(ret) == conf_hash(ret));
-    conf_notes(ret, note, NULL);
+    conf_notes(ret, note, nullptr);
     static struct conf joined;
     joined = *ret;
     if (joined.node_count == 0)

@@ -18,7 +18,7 @@
 static void take_event(struct containers *containers, const struct containers_reply *reply)
 {
     const bool served = containers_judge(containers, reply->sent_ns).serves;
-    json_t *event = json_loadb(reply->json, reply->length, 0, NULL);
+    json_t *event = json_loadb(reply->json, reply->length, 0, nullptr);
 
     (void)containers_apply_event(containers, event, reply->sent_ns - 1);
     MUST(served || !containers_judge(containers, reply->sent_ns).serves);
@@ -30,13 +30,13 @@ static void take(struct containers *containers, const struct containers_reply *r
     char path[CONTAINERS_PATH_SIZE];
 
     take_event(containers, reply);
-    for (const struct container *each = containers->first; each != NULL; each = each->next) {
-        MUST(each->id[0] != '\0' && strpbrk(each->id, "/?#%. ") == NULL);
+    for (const struct container *each = containers->first; each != nullptr; each = each->next) {
+        MUST(each->id[0] != '\0' && strpbrk(each->id, "/?#%. ") == nullptr);
         for (unsigned fact = 0; fact < CONTAINER_FACTS; fact++) {
             if ((container_due_facts(each) >> fact & 1) == 0)
                 continue;
             container_fact_path(each, (enum container_fact)fact, path);
-            MUST(strpbrk(path, "#. ") == NULL);
+            MUST(strpbrk(path, "#. ") == nullptr);
             (void)containers_apply_fact(containers, each->id, (enum container_fact)fact, reply);
         }
     }
@@ -95,7 +95,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     while (length > 0) {
         const char *end = memchr(reply.json, '\n', length);
 
-        reply.length = end != NULL ? (size_t)(end + 1 - reply.json) : length;
+        reply.length = end != nullptr ? (size_t)(end + 1 - reply.json) : length;
         reply.sent_ns = reply.now_ns += NS_PER_S / 2;
         take(&of_check, &reply);
         take(&of_pool, &reply);

@@ -65,7 +65,7 @@ static void on_request(void *arg, const struct control_request *request, struct 
         events_pack(&lab->events, pack);
     } else {
         const bool is_known = name[0] == '\0' || strcmp(name, lab->engine.conf.vips[0].name) == 0;
-        pack_error(pack, is_known ? NULL : "no such VIP");
+        pack_error(pack, is_known ? nullptr : "no such VIP");
     }
 }
 
@@ -105,7 +105,7 @@ static void prepare(struct lab *lab)
     MUST(keyring_init(&derived, &keyring) == 0);
     wire_init(&lab->engine.network.wire, &derived, 1);
     lab->engine.core = malloc(core_size());
-    MUST(lab->engine.core != NULL);
+    MUST(lab->engine.core != nullptr);
     core_init(lab->engine.core, &lab->engine.core_config, (struct mono){NS_PER_S});
 }
 
@@ -142,7 +142,7 @@ static void check_answer(struct client *client)
 {
     size_t at = 0;
     while (at < client->length) {
-        json_t *json = NULL;
+        json_t *json = nullptr;
         size_t taken = 0;
         size_t offset = 0;
         msgpack_unpacked unpacked;
@@ -276,7 +276,7 @@ static void act(struct lab *lab)
 static bool somebody_is_served(const struct lab *lab)
 {
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
-        if (lab->control.clients[i] != NULL)
+        if (lab->control.clients[i] != nullptr)
             return true;
     return false;
 }
@@ -299,9 +299,9 @@ static void close_server(struct lab *lab)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     static struct lab *lab;
-    if (lab == NULL) {
+    if (lab == nullptr) {
         lab = calloc(1, sizeof(*lab));
-        MUST(lab != NULL);
+        MUST(lab != nullptr);
         prepare(lab);
         (void)signal(SIGPIPE, SIG_IGN); /* as the engine does */
     }

@@ -673,10 +673,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     static struct world *world;
     static struct core *core;
-    if (world == NULL) {
+    if (world == nullptr) {
         world = calloc(1, sizeof(*world));
         core = malloc(core_size());
-        MUST(world != NULL && core != NULL);
+        MUST(world != nullptr && core != nullptr);
         world->guard.core = core;
     }
     world->input = (struct input){bytes, length};

@@ -81,7 +81,7 @@ static void check_vip_change(struct core_guard *guard, const struct change *chan
 static void check_change(struct core_guard *guard, const struct change *change,
                          const struct event *event)
 {
-    MUST(change->reason < REASON_COUNT && reason_text(change->reason) != NULL);
+    MUST(change->reason < REASON_COUNT && reason_text(change->reason) != nullptr);
     switch (change->type) {
     case CHANGE_VIP:
         MUST(change->vip < guard->config->vip_count);

@@ -53,7 +53,7 @@ static const struct record_vip *entry_of(const struct record *record, uint32_t v
     for (uint8_t i = 0; i < record->vip_count; i++)
         if (record->vips[i].vip == vip)
             return &record->vips[i];
-    return NULL;
+    return nullptr;
 }
 
 void core_guard_votes_init(struct core_guard *guard)
@@ -206,7 +206,7 @@ static bool is_released(const struct core_guard *guard, const struct event *even
         if (record->node == votes->holder && record->incarnation == votes->incarnation &&
             record->seq >= votes->seq &&
             ((record->flags & RECORD_LEAVING) != 0 ||
-             (entry != NULL && entry->state == VIP_STANDBY)))
+             (entry != nullptr && entry->state == VIP_STANDBY)))
             return true;
     }
     return false;
@@ -228,22 +228,22 @@ static const struct record_vip *claim_of(const struct core_guard *guard, const s
     const struct grant *grant = &guard->actions.out[peer].grant;
     const struct core_guard_peer *known = &guard->peers[peer];
     const uint32_t id = guard->config->vips[vip].id;
-    const struct record_vip *claim = NULL;
+    const struct record_vip *claim = nullptr;
     const unsigned count = event->type == EVENT_MESSAGE ? event->message->record_count : 0;
     for (unsigned i = 0; i < count; i++) {
         const struct record *record = &event->message->records[i].record;
         const struct record_vip *entry = entry_of(record, id);
         if (record->node == guard->config->nodes[peer].id && record->seq <= grant->seq &&
-            record->incarnation == grant->incarnation && entry != NULL &&
+            record->incarnation == grant->incarnation && entry != nullptr &&
             entry->state != VIP_STANDBY && entry->mode == VIP_QUORUM && entry->lease_ms > 0 &&
             entry->lease_ms <= longest_lease_ns(guard) / NS_PER_MS)
             claim = entry;
     }
-    if (claim == NULL) {
+    if (claim == nullptr) {
         MUST(known->incarnation == grant->incarnation && known->record.seq == grant->seq);
         claim = entry_of(&known->record, id);
     }
-    MUST(claim != NULL);
+    MUST(claim != nullptr);
     return claim;
 }
 

@@ -17,12 +17,12 @@ static void set_line(const char *line, size_t length)
     static const char prefix[] = "VIPGOSSIP_";
     char *entry = malloc(sizeof(prefix) + length);
     char *value;
-    MUST(entry != NULL);
+    MUST(entry != nullptr);
     memcpy(entry, prefix, sizeof(prefix) - 1);
     memcpy(entry + sizeof(prefix) - 1, line, length);
     entry[sizeof(prefix) - 1 + length] = '\0'; /* a NUL in between ends it earlier, as in exec() */
     value = strchr(entry, '=');
-    if (value != NULL) {
+    if (value != nullptr) {
         *value++ = '\0';
         (void)setenv(entry, value, 1);
     }
@@ -35,7 +35,7 @@ static void set_all(const char *text, size_t length)
     (void)clearenv();
     for (unsigned i = 0; i < LINES_MAX && text < end; i++) {
         const char *newline = memchr(text, '\n', (size_t)(end - text));
-        const char *stop = newline != NULL ? newline : end;
+        const char *stop = newline != nullptr ? newline : end;
         set_line(text, (size_t)(stop - text));
         text = stop + 1;
     }
@@ -46,12 +46,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     static struct conf *conf;
     struct conf_error error = {0};
     struct conf_keys keys;
-    if (conf == NULL)
+    if (conf == nullptr)
         conf = malloc(sizeof(*conf));
-    MUST(conf != NULL);
+    MUST(conf != nullptr);
     set_all((const char *)bytes, length);
     memset(conf, 0xA5, sizeof(*conf));
-    const int result = conf_read_environment(NULL, conf, &error);
+    const int result = conf_read_environment(nullptr, conf, &error);
     conf_guard_check(result, conf, &error, "");
     if (result == 0 && conf->key_text[0] != '\0') {
         MUST(conf_keys_read(conf, &keys, &error) == 0);

@@ -27,7 +27,7 @@ char *__wrap_if_indextoname(unsigned index, char *name);
 
 int __wrap_clock_gettime(clockid_t clock, struct timespec *ret)
 {
-    if (clock != CLOCK_BOOTTIME || fake_kernel == NULL)
+    if (clock != CLOCK_BOOTTIME || fake_kernel == nullptr)
         return __real_clock_gettime(clock, ret);
     ret->tv_sec = (time_t)(fake_kernel->now_ns / 1000000000U);
     ret->tv_nsec = (long)(fake_kernel->now_ns % 1000000000U);
@@ -47,7 +47,7 @@ char *__wrap_if_indextoname(unsigned index, char *name)
     for (unsigned i = 0; i < FAKE_LINKS; i++)
         if (index != 0 && fake_kernel->links[i].ifindex == index)
             return strcpy(name, fake_kernel->links[i].name);
-    return NULL;
+    return nullptr;
 }
 
 void fake_kernel_reset(struct fake_kernel *kernel, const struct conf *conf)
@@ -74,7 +74,7 @@ static struct fake_address *find(struct fake_kernel *kernel, const struct conf_a
     for (unsigned i = 0; i < kernel->address_count; i++)
         if (is_same(&kernel->addresses[i], address, ifindex))
             return &kernel->addresses[i];
-    return NULL;
+    return nullptr;
 }
 
 bool fake_kernel_has_added(const struct fake_kernel *kernel, const struct conf_address *address)
@@ -98,9 +98,9 @@ static struct fake_news *new_news(struct fake_kernel *kernel)
 void fake_kernel_add(struct fake_kernel *kernel, const struct fake_address *address)
 {
     struct fake_address *have = find(kernel, &address->address, address->ifindex);
-    if (have == NULL && kernel->address_count < FAKE_ADDRESSES_MAX)
+    if (have == nullptr && kernel->address_count < FAKE_ADDRESSES_MAX)
         have = &kernel->addresses[kernel->address_count++];
-    if (have == NULL)
+    if (have == nullptr)
         return;
     *have = *address;
     *new_news(kernel) = (struct fake_news){.address = *address};
@@ -110,7 +110,7 @@ void fake_kernel_delete(struct fake_kernel *kernel, const struct conf_address *a
                         unsigned ifindex)
 {
     struct fake_address *have = find(kernel, address, ifindex);
-    if (have == NULL)
+    if (have == nullptr)
         return;
     *new_news(kernel) = (struct fake_news){.gone = true, .address = *have};
     *have = kernel->addresses[--kernel->address_count];
@@ -279,7 +279,7 @@ static int carry_out(const struct rtnetlink_item *item)
     MUST(item->valid_s > 0);
     if (!link_exists(item->ifindex))
         return -ENODEV;
-    if (item->verb == RTNETLINK_ADD && have != NULL)
+    if (item->verb == RTNETLINK_ADD && have != nullptr)
         return -EEXIST;
     fake_kernel_add(fake_kernel, &address);
     return 0;
@@ -407,7 +407,7 @@ bool rtnetlink_is_local(struct netlink *netlink, const struct conf_address *addr
                         unsigned ifindex)
 {
     (void)netlink;
-    return !fake_kernel->queue_full && find(fake_kernel, address, ifindex) != NULL;
+    return !fake_kernel->queue_full && find(fake_kernel, address, ifindex) != nullptr;
 }
 
 int packet_open(void)
@@ -459,7 +459,7 @@ int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count)
 
 int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted)
 {
-    MUST(wanted == NULL || wanted->count > 0 || family == AF_INET); /* for link frames */
+    MUST(wanted == nullptr || wanted->count > 0 || family == AF_INET); /* for link frames */
     const int fd = link_exists(ifindex) ? eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK) : -1;
     return fd < 0 ? -ENODEV : fd;
 }

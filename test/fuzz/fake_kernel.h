@@ -59,7 +59,7 @@ struct fake_kernel {
     size_t frame_length; /* 0: none has come */
 };
 
-/* The one that the keeper meets; NULL: none, and time is real. */
+/* The one that the keeper meets; nullptr: none, and time is real. */
 extern struct fake_kernel *fake_kernel;
 
 void fake_kernel_reset(struct fake_kernel *kernel, const struct conf *conf);

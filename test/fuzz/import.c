@@ -21,7 +21,7 @@ struct output {
 static void output_open(struct output *output)
 {
     output->stream = open_memstream(&output->text, &output->length);
-    MUST(output->stream != NULL);
+    MUST(output->stream != nullptr);
 }
 
 /* What the daemon would do with it. */
@@ -34,7 +34,7 @@ static void check_configuration(const struct output *output)
 
     MUST(fd >= 0 && write(fd, output->text, output->length) == (ssize_t)output->length);
     (void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-    if (conf_read_file(path, NULL, &conf, &error) != 0) {
+    if (conf_read_file(path, nullptr, &conf, &error) != 0) {
         (void)fprintf(stderr, "%s\n%s\n", error.text, output->text);
         MUST(false);
     }
@@ -56,7 +56,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     (void)unsetenv("VIPGOSSIP_NODE");
     MUST(fd >= 0 && write(fd, bytes, length) == (ssize_t)length && lseek(fd, 0, SEEK_SET) == 0);
     FILE *in = fdopen(fd, "r");
-    MUST(in != NULL);
+    MUST(in != nullptr);
     output_open(&out);
     output_open(&err);
     const enum import_result result =

@@ -14,16 +14,16 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     /* Keys take milliseconds; every input begins with the same pristine host. */
     static struct fixture *fixture;
     static struct wire *pristine;
-    if (fixture == NULL) {
+    if (fixture == nullptr) {
         fixture = fixture_new();
         pristine = malloc(sizeof(*pristine));
-        MUST(pristine != NULL);
+        MUST(pristine != nullptr);
         *pristine = fixture->hosts[BETA].wire;
     }
     struct host *beta = &fixture->hosts[BETA];
     struct message_in message;
     const enum drop drop = wire_ingress(&beta->wire, &beta->core, bytes, length, &message);
-    MUST(drop < DROP_COUNT && drop_name(drop) != NULL);
+    MUST(drop < DROP_COUNT && drop_name(drop) != nullptr);
     if (drop == DROP_NONE) {
         beta->wire = *pristine;
         return 0;

@@ -68,7 +68,7 @@ static inline struct input input_take(struct input *input, size_t length)
 static inline uint8_t *input_copy(const struct input *input)
 {
     uint8_t *copy = malloc(input->left > 0 ? input->left : 1);
-    MUST(copy != NULL);
+    MUST(copy != nullptr);
     for (size_t i = 0; i < input->left; i++)
         copy[i] = input->bytes[i];
     return copy;

@@ -421,7 +421,7 @@ int __wrap___poll_chk(struct pollfd *sources, nfds_t count, int timeout_ms, size
 int __wrap_poll(struct pollfd *sources, nfds_t count, int timeout_ms)
 {
     struct lab *lab = running;
-    if (lab == NULL)
+    if (lab == nullptr)
         return __real_poll(sources, count, timeout_ms);
     if (count == 1 && sources[0].fd == lab->keeper.engine.pidfd)
         return lab->turns % 3 != 2; /* has the engine ended? */
@@ -522,9 +522,9 @@ static bool start(struct lab *lab)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     static struct lab *lab;
-    if (lab == NULL) {
+    if (lab == nullptr) {
         lab = calloc(1, sizeof(*lab));
-        MUST(lab != NULL);
+        MUST(lab != nullptr);
     }
     memset(lab->last_ns, 0, sizeof(lab->last_ns));
     lab->input = (struct input){bytes, length};
@@ -538,8 +538,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
         (void)keeper_run(&lab->keeper);
         check(lab, true);
     }
-    running = NULL;
-    fake_kernel = NULL;
+    running = nullptr;
+    fake_kernel = nullptr;
     close_keeper(lab);
     return 0;
 }

@@ -55,7 +55,7 @@ static void tell_checker(struct lab *lab, const struct change *change)
     if (change->type == CHANGE_VIP || change->type == CHANGE_SPLIT_BRAIN)
         core_view_vip(lab->guard.core, change->vip, lab->now, &view);
     call = hook_event_of_change(change, &lab->conf, view.holder, reason_text(change->reason));
-    if (call != NULL)
+    if (call != nullptr)
         checker_link_send(&lab->checker_link, call);
 }
 
@@ -156,7 +156,7 @@ static void on_result(struct lab *lab, const struct ipc_result *result)
 {
     struct event event = {.type = EVENT_CHECK};
     MUST(ipc_is_valid(IPC_CHECKER_TO_ENGINE, result, sizeof(*result)));
-    MUST(memchr(result->detail, '\0', sizeof(result->detail)) != NULL);
+    MUST(memchr(result->detail, '\0', sizeof(result->detail)) != nullptr);
     if (!find_check(lab, result->check, &event.check.check))
         return;
     event.check.passed = result->outcome == IPC_OUTCOME_OK;
@@ -491,10 +491,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     static struct lab *lab;
     static struct core *core;
-    if (lab == NULL) {
+    if (lab == nullptr) {
         lab = calloc(1, sizeof(*lab));
         core = malloc(core_size());
-        MUST(lab != NULL && core != NULL);
+        MUST(lab != nullptr && core != nullptr);
         lab->guard.core = core;
     }
     lab->input = (struct input){bytes, length};

@@ -17,14 +17,14 @@ static int replay_file(const char *path)
     FILE *file = fopen(path, "rb");
     /* As long as the input and no longer, so that the sanitizers see a byte too far. */
     uint8_t *read = malloc(INPUT_MAX);
-    if (file == NULL || read == NULL) {
+    if (file == nullptr || read == nullptr) {
         fprintf(stderr, "%s: cannot be read\n", path);
         exit(1);
     }
     size_t length = fread(read, 1, INPUT_MAX, file);
     (void)fclose(file);
     uint8_t *bytes = realloc(read, length > 0 ? length : 1);
-    if (bytes == NULL)
+    if (bytes == nullptr)
         exit(1);
     (void)LLVMFuzzerTestOneInput(bytes, length);
     free(bytes);
@@ -35,11 +35,11 @@ static int replay_folder(const char *path)
 {
     int files = 0;
     DIR *folder = opendir(path);
-    if (folder == NULL) {
+    if (folder == nullptr) {
         fprintf(stderr, "%s: cannot be read\n", path);
         exit(1);
     }
-    for (const struct dirent *entry = readdir(folder); entry != NULL && files < FILES_MAX;
+    for (const struct dirent *entry = readdir(folder); entry != nullptr && files < FILES_MAX;
          entry = readdir(folder)) {
         char name[4096];
         if (entry->d_name[0] == '.')

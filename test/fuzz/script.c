@@ -21,6 +21,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     MUST(script_encode(&request, again) == length && memcmp(again, bytes, length) == 0);
     if (script_is_listed(&conf, &request))
         MUST(strcmp(request.user, "root") == 0 && strcmp(request.arguments[0], "/up") == 0 &&
-             request.arguments[2] != NULL && request.arguments[3] == NULL);
+             request.arguments[2] != nullptr && request.arguments[3] == nullptr);
     return 0;
 }

@@ -381,7 +381,7 @@ static void open_lab(struct lab *lab)
     }
     lab->now.ns = NS_PER_S;
     lab->guard.core = malloc(core_size());
-    MUST(lab->guard.core != NULL);
+    MUST(lab->guard.core != nullptr);
     core_guard_init(&lab->guard, lab->guard.core, &lab->config, lab->now);
     introduce(lab);
 }
@@ -389,7 +389,7 @@ static void open_lab(struct lab *lab)
 static struct pristine *keep(const struct lab *lab)
 {
     struct pristine *pristine = malloc(sizeof(*pristine) + core_size());
-    MUST(pristine != NULL);
+    MUST(pristine != nullptr);
     pristine->wire = lab->wires[SEALED_SELF];
     pristine->now = lab->now;
     pristine->guard = lab->guard;
@@ -402,9 +402,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     static struct lab *lab;
     static struct pristine *pristine;
-    if (lab == NULL) {
+    if (lab == nullptr) {
         lab = calloc(1, sizeof(*lab));
-        MUST(lab != NULL);
+        MUST(lab != nullptr);
         open_lab(lab);
         pristine = keep(lab);
     }

@@ -31,7 +31,7 @@ static void try_payload(const char *url, const char *output)
     ipc_text_set(bulletin.text, sizeof bulletin.text, output);
     const struct payload payload = payload_make(url, &conf, &bulletin);
 
-    MUST(payload.body != NULL);
+    MUST(payload.body != nullptr);
     free(payload.body);
 }
 
@@ -57,7 +57,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
     char *rest = strndup(length > 0 ? (const char *)bytes : "", length);
     char *url = strsep(&rest, "\n");
 
-    if (rest != NULL) {
+    if (rest != nullptr) {
         try_reply(url, rest);
         try_payload(url, rest);
         try_ledger(rest);

@@ -64,7 +64,7 @@ static void begin(struct cluster *cluster, uint8_t node)
     uint64_t until_ns = cluster_local(cluster, node) + left_ns;
     cluster->hosts[node].orphaned = true;
     look_again(cluster, node, cluster_global(cluster, node, until_ns), 0);
-    cluster_deliver(cluster, node, (struct event){.type = EVENT_STOP}, NULL);
+    cluster_deliver(cluster, node, (struct event){.type = EVENT_STOP}, nullptr);
 }
 
 /* May the host have a VIP with the lifetime of a sole holder, or one without? */
@@ -105,7 +105,7 @@ static void end(struct cluster *cluster, uint8_t node)
     for (uint8_t vip = 0; vip < cluster->config.vip_count; vip++) {
         struct event gone = {.type = EVENT_ADDRESS,
                              .address = {.vip = vip, .change = ADDRESS_REMOVED}};
-        cluster_deliver(cluster, node, gone, NULL);
+        cluster_deliver(cluster, node, gone, nullptr);
     }
 }
 

@@ -39,13 +39,13 @@ void cluster_set_container(struct cluster *cluster, uint8_t node, uint8_t vip, u
     }
     containers->states[service] = state;
     containers->first = cluster_first_tenant(cluster, node, vip);
-    cluster_deliver(cluster, node, (struct event){.type = EVENT_TENANTS}, NULL);
+    cluster_deliver(cluster, node, (struct event){.type = EVENT_TENANTS}, nullptr);
 }
 
 void cluster_survey_containers(struct cluster *cluster, uint8_t node)
 {
     if (cluster->config.pooled != 0) {
-        cluster_deliver(cluster, node, (struct event){.type = EVENT_TENANTS}, NULL);
+        cluster_deliver(cluster, node, (struct event){.type = EVENT_TENANTS}, nullptr);
     }
 }
 

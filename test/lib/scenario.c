@@ -28,7 +28,7 @@ static bool parse_span(const char *text, uint64_t *ret_ns)
         const char *unit;
         uint64_t ns;
     } units[] = {{"ms", NS_PER_MS}, {"s", NS_PER_S}, {"m", 60 * NS_PER_S}};
-    char *end = NULL;
+    char *end = nullptr;
     if (!isdigit((unsigned char)text[0])) {
         return false;
     }
@@ -44,7 +44,7 @@ static bool parse_span(const char *text, uint64_t *ret_ns)
 
 static bool parse_number(const char *word, uint64_t max, uint64_t *ret)
 {
-    char *end = NULL;
+    char *end = nullptr;
     *ret = strtoull(word, &end, 10);
     return isdigit((unsigned char)word[0]) && *end == '\0' && *ret <= max;
 }
@@ -75,7 +75,7 @@ static const char *skip_word(const char *form)
 
 static bool repeats(const char *form)
 {
-    return strstr(form, "...") != NULL;
+    return strstr(form, "...") != nullptr;
 }
 
 static bool parse_argument(const struct scenario *scenario, const char *form, const char *word,
@@ -123,7 +123,7 @@ static bool match(const struct scenario *scenario, const char *form, struct scen
 static bool find_action(struct scenario *scenario, const struct scenario_action *table,
                         struct scenario_step *step)
 {
-    for (const struct scenario_action *row = table; row != NULL && row->form != NULL; row++) {
+    for (const struct scenario_action *row = table; row != nullptr && row->form != nullptr; row++) {
         if (!begins_with(row->form, step->verb)) {
             continue;
         }
@@ -152,13 +152,13 @@ static bool refuse_action(struct scenario *scenario)
 /* Splits an action into its verb and words, and clears `error`. */
 static bool split(struct scenario *scenario, char *text, struct scenario_step *step)
 {
-    char *rest = NULL;
+    char *rest = nullptr;
     scenario->error[0] = '\0';
     step->verb = strtok_r(text, BLANKS, &rest);
-    if (step->verb == NULL) {
+    if (step->verb == nullptr) {
         return refuse(scenario, "unknown action");
     }
-    for (const char *word; (word = strtok_r(NULL, BLANKS, &rest)) != NULL;) {
+    for (const char *word; (word = strtok_r(nullptr, BLANKS, &rest)) != nullptr;) {
         if (step->count == SCENARIO_WORDS_MAX) {
             return refuse(scenario, "too many words");
         }

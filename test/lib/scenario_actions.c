@@ -142,5 +142,5 @@ const struct scenario_action scenario_actions[] = {
     {"healthy NODE...", run_healthy},
     {"drain NODE...", run_drain},
     {"undrain NODE...", run_undrain},
-    {NULL, NULL},
+    {nullptr, nullptr},
 };

@@ -21,7 +21,7 @@ void journal_say(struct journal *journal, uint64_t now_ns, const char *format, .
     va_start(arguments, format);
     (void)vsnprintf(line + used, JOURNAL_WIDTH - (size_t)used, format, arguments);
     va_end(arguments);
-    if (journal->echo != NULL) {
+    if (journal->echo != nullptr) {
         fprintf(journal->echo, "%s\n", line);
     }
 }

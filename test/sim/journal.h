@@ -24,7 +24,7 @@ struct tally {
 };
 
 struct journal {
-    FILE *echo; /* also receives each line, unless NULL */
+    FILE *echo; /* also receives each line, unless nullptr */
     unsigned count;
     struct tally tallies[JOURNAL_TALLIES];
     double demand_s[DEMAND_COUNT]; /* over all runs and VIPs */

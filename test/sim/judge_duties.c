@@ -92,7 +92,7 @@ void judge_own_deadline(struct judge *judge, uint8_t node)
 {
     for (uint8_t vip = 0; vip < cluster_vip_count(judge->cluster); vip++) {
         const struct record_vip *told = cluster_told(judge->cluster, node, vip);
-        if (told != NULL && told->state == VIP_HOLDING &&
+        if (told != nullptr && told->state == VIP_HOLDING &&
             cluster_is_joined(judge->cluster, node, node) &&
             cluster_is_overdue(judge->cluster, node, vip)) {
             judge_break(judge, RULE_OVERDUE, node, vip);
@@ -118,7 +118,7 @@ static void judge_one_put_back(struct judge *judge, uint8_t node, uint8_t vip)
                   cluster_has_keeper(judge->cluster, node);
     uint64_t from_ns = longest(state->foreign_ns[node], judge->nodes[node].stalled_until_ns);
     const struct record_vip *told = cluster_told(judge->cluster, node, vip);
-    if (is_back || !is_run || told == NULL || told->state != VIP_HOLDING) {
+    if (is_back || !is_run || told == nullptr || told->state != VIP_HOLDING) {
         state->foreign_ns[node] = 0;
     } else if (since(judge, from_ns) > allowed_ns) {
         judge_break(judge, RULE_PUT_BACK, node, vip);
@@ -136,7 +136,7 @@ void judge_put_back(struct judge *judge)
     }
 }
 
-/* Returns the record's entry for the VIP with that id, or NULL. */
+/* Returns the record's entry for the VIP with that id, or nullptr. */
 static const struct record_vip *entry_of(const struct record *record, uint32_t id)
 {
     for (uint8_t i = 0; i < record->vip_count; i++) {
@@ -144,7 +144,7 @@ static const struct record_vip *entry_of(const struct record *record, uint32_t i
             return &record->vips[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Has the node held the VIP since before this step, and can it announce it? */
@@ -192,17 +192,18 @@ void judge_contender(struct judge *judge, uint8_t node, uint8_t other)
     if (judge_waits_for(judge, node, other)) {
         judge->patient_ns = now_of(judge); /* its last record is only being read now */
     }
-    bool live = view.record != NULL && (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT);
+    bool live =
+        view.record != nullptr && (view.state == MEMBER_ALIVE || view.state == MEMBER_SUSPECT);
     uint32_t contends = 0;
     uint32_t released = 0;
     uint32_t listed = 0; /* the VIPs in the peer's configuration */
     for (uint8_t vip = 0; live && vip < cluster_vip_count(judge->cluster); vip++) {
         const struct record_vip *entry = entry_of(view.record, cluster_vip_id(judge->cluster, vip));
         bool has_it =
-            entry != NULL && (entry->state == VIP_HOLDING || entry->state == VIP_RELEASING);
-        listed |= entry != NULL ? (uint32_t)BIT(vip) : 0;
+            entry != nullptr && (entry->state == VIP_HOLDING || entry->state == VIP_RELEASING);
+        listed |= entry != nullptr ? (uint32_t)BIT(vip) : 0;
         contends |= has_it ? (uint32_t)BIT(vip) : 0;
-        released |= entry != NULL && entry->released_to != ID_NONE ? (uint32_t)BIT(vip) : 0;
+        released |= entry != nullptr && entry->released_to != ID_NONE ? (uint32_t)BIT(vip) : 0;
     }
     uint32_t news =
         (contends ^ state->known[other].contends) | (released ^ state->known[other].released);

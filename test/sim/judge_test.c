@@ -473,5 +473,5 @@ int main(void)
         cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation, end),
         cmocka_unit_test_teardown(a_decision_without_an_event_is_a_violation_in_mode_quorum, end),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -70,7 +70,7 @@ static int refuse(const char *what, const char *argument)
 
 static bool parse_number(const char *text, uint64_t most, uint64_t *ret)
 {
-    char *end = NULL;
+    char *end = nullptr;
     errno = 0;
     unsigned long long number = strtoull(text, &end, 10);
     bool digits = text[0] >= '0' && text[0] <= '9';
@@ -83,7 +83,7 @@ static bool parse_number(const char *text, uint64_t most, uint64_t *ret)
 
 static bool parse_hours(const char *text, double *ret)
 {
-    char *end = NULL;
+    char *end = nullptr;
     double hours = strtod(text, &end);
     *ret = hours;
     return end != text && *end == '\0' && hours > 0 && hours <= 100000;
@@ -142,26 +142,26 @@ static int take_option(struct options *options, int option)
 static int parse_options(int argc, char **argv, struct options *ret)
 {
     static const struct option known[] = {
-        {"seed", required_argument, NULL, 's'},
-        {"runs", required_argument, NULL, 'r'},
-        {"nodes", required_argument, NULL, 'n'},
-        {"mode", required_argument, NULL, 'm'},
-        {"hours", required_argument, NULL, 'h'},
-        {"config", required_argument, NULL, 'c'},
-        {"scenario", required_argument, NULL, 'x'},
-        {"trace", no_argument, NULL, 't'},
-        {"cheap-signatures", no_argument, NULL, 'q'},
-        {"open", no_argument, NULL, 'o'},
-        {"help", no_argument, NULL, 'H'},
-        {NULL, 0, NULL, 0},
+        {"seed", required_argument, nullptr, 's'},
+        {"runs", required_argument, nullptr, 'r'},
+        {"nodes", required_argument, nullptr, 'n'},
+        {"mode", required_argument, nullptr, 'm'},
+        {"hours", required_argument, nullptr, 'h'},
+        {"config", required_argument, nullptr, 'c'},
+        {"scenario", required_argument, nullptr, 'x'},
+        {"trace", no_argument, nullptr, 't'},
+        {"cheap-signatures", no_argument, nullptr, 'q'},
+        {"open", no_argument, nullptr, 'o'},
+        {"help", no_argument, nullptr, 'H'},
+        {nullptr, 0, nullptr, 0},
     };
     *ret = (struct options){.seed = 1, .runs = 10, .hours = 0.1};
     int option;
-    while ((option = getopt_long(argc, argv, "", known, NULL)) != -1) {
+    while ((option = getopt_long(argc, argv, "", known, nullptr)) != -1) {
         if (option == 'H') {
             exit(fputs(usage_text, stdout) < 0 || fflush(stdout) != 0 ? 1 : 0);
         }
-        ret->drawn |= strchr("rhqo", option) != NULL;
+        ret->drawn |= strchr("rhqo", option) != nullptr;
         int code = take_option(ret, option);
         if (code != 0) {
             return code;
@@ -170,14 +170,14 @@ static int parse_options(int argc, char **argv, struct options *ret)
     if (optind < argc) {
         return refuse("unexpected argument ", argv[optind]);
     }
-    if ((ret->config == NULL) != (ret->scenario == NULL)) {
+    if ((ret->config == nullptr) != (ret->scenario == nullptr)) {
         return refuse("--config and --scenario must be used together", "");
     }
     if (ret->open && ret->mode == VIP_QUORUM) {
         return refuse("--open cannot be used with --mode quorum, which requires a closed cluster",
                       "");
     }
-    if (ret->config != NULL && ret->drawn) {
+    if (ret->config != nullptr && ret->drawn) {
         return refuse("--runs, --hours, --open and --cheap-signatures cannot be used with --config",
                       "");
     }
@@ -197,7 +197,7 @@ static void run_all(const struct options *options, struct progress *progress)
                                       .span_ns = (uint64_t)(options->hours * 3600.0 * 1e9),
                                       .real_signatures = !options->cheap};
         progress->seed = config.seed;
-        journal_begin(&progress->journal, options->trace ? stdout : NULL);
+        journal_begin(&progress->journal, options->trace ? stdout : nullptr);
         swarm_run(&config, &progress->journal, &progress->last);
         features_count(&progress->features, progress->last.features);
         progress->runs++;
@@ -242,7 +242,7 @@ static bool is_crash(int signal)
 static int campaign(const struct options *options)
 {
     struct progress *progress =
-        mmap(NULL, sizeof *progress, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        mmap(nullptr, sizeof *progress, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (progress == MAP_FAILED) {
         perror("vipgossip-sim: mmap");
         return 1;
@@ -309,7 +309,7 @@ int main(int argc, char **argv)
     if (code != 0) {
         return code;
     }
-    if (options.config != NULL) {
+    if (options.config != nullptr) {
         return rehearsal(&options);
     }
     return campaign(&options);

@@ -49,7 +49,7 @@ MUTANTS = {
     "held VIPs are never spread": {"core/election/spread.c": [(
         "balance(core, &plan);", "(void)balance;")]},
     "a holder forwards to nobody": {"core/holding/preserve.c": [(
-        "entry == NULL || entry->preserved > 0 ?", "entry == NULL ?")]},
+        "entry == nullptr || entry->preserved > 0 ?", "entry == nullptr ?")]},
     "rounds counted by time instead of sent": {"core/detection/suspicion.c": [(
         "    probe_round(core, node);\n",
         "    probe_round(core, node);\n"
@@ -132,7 +132,7 @@ MUTANTS = {
         "    EACH_BIT (node, left)",
         "    for (uint8_t node = 0; node < core->config.node_count; node++) {\n"
         "        const struct record_vip *entry = members_entry(core, node, vip);\n"
-        "        left |= node != core->config.self && entry != NULL && "
+        "        left |= node != core->config.self && entry != nullptr && "
         "members_is_live(core, node) &&\n"
         "            entry->released_to != ID_NONE ? BIT(node) : 0;\n"
         "    }\n"

@@ -328,7 +328,7 @@ UNITS = QUORUM_UNITS | {
     },
     "conf_change": {
         "voters go in any number with the last VIP in mode quorum": {"lib/conf/model/change.c": [(
-            "if (conf_find_quorum_vip(reload->before) == NULL && ", "if (")]},
+            "if (conf_find_quorum_vip(reload->before) == nullptr && ", "if (")]},
         "an address leaves mode quorum under another name": {"lib/conf/model/change.c": [(
             "(now->mode != CONF_QUORUM && was->mode != CONF_QUORUM)",
             "now->mode != CONF_QUORUM")]},

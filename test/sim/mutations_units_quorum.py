@@ -119,7 +119,7 @@ QUORUM_UNITS = {
             "        move_grants_to_former(&core->leases[vip], voters->changing);",
             "for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {\n    }")]},
         "nodes come one by one without a VIP in mode quorum": {"core/quorum/electorate.c": [(
-            "    if (!lease_is_used(core)) {", "    if (core == NULL) {")]},
+            "    if (!lease_is_used(core)) {", "    if (core == nullptr) {")]},
     },
     "core_tally": {
         "late votes bring no release": {"core/receive.c": [(

@@ -182,7 +182,7 @@ void swarm_mend_parts(struct swarm *swarm)
     uint8_t count = cluster_node_count(swarm->cluster);
     for (uint8_t from = 0; from < count; from++) {
         for (uint8_t to = 0; to < count; to++) {
-            cluster_set_path(swarm->cluster, from, to, NULL);
+            cluster_set_path(swarm->cluster, from, to, nullptr);
         }
     }
 }

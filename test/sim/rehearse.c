@@ -54,7 +54,8 @@ static int refuse(const char *step, const char *why)
             "Write each step as \"at TIME ACTION\", in time order (200ms, 5s, 1m), separated by "
             "\";\". ACTION is one of:\n",
             step, why);
-    for (const struct scenario_action *action = scenario_actions; action->form != NULL; action++) {
+    for (const struct scenario_action *action = scenario_actions; action->form != nullptr;
+         action++) {
         fprintf(stderr, "  %s\n", action->form);
     }
     return 2;
@@ -85,8 +86,9 @@ static int read_scenario(struct rehearsal *rehearsal, char *text)
     for (uint8_t node = 0; node < rehearsal->conf.node_count; node++) {
         rehearsal->scenario.node_names[node] = node_name(rehearsal, node);
     }
-    char *rest = NULL;
-    for (char *part = strtok_r(text, ";", &rest); part != NULL; part = strtok_r(NULL, ";", &rest)) {
+    char *rest = nullptr;
+    for (char *part = strtok_r(text, ";", &rest); part != nullptr;
+         part = strtok_r(nullptr, ";", &rest)) {
         if (read_step(rehearsal, part) != 0) {
             return 2;
         }
@@ -229,7 +231,7 @@ static void conclude(const struct rehearsal *rehearsal)
 static int read_cluster(struct rehearsal *rehearsal, const struct rehearse_options *options)
 {
     struct conf_error error;
-    if (conf_read_file(options->path, NULL, &rehearsal->conf, &error) != 0) {
+    if (conf_read_file(options->path, nullptr, &rehearsal->conf, &error) != 0) {
         fprintf(stderr, "%s\n", error.text);
         return 2;
     }
@@ -283,7 +285,7 @@ int rehearse(const struct rehearse_options *options)
     struct rehearsal *rehearsal = calloc(1, sizeof *rehearsal);
     char *text = strdup(options->scenario);
     int code = 2;
-    if (rehearsal == NULL || text == NULL) {
+    if (rehearsal == nullptr || text == nullptr) {
         fprintf(stderr, "vipgossip-sim: %s\n", strerror(errno));
         goto out;
     }

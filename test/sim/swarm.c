@@ -646,7 +646,7 @@ static uint64_t span_of(const struct swarm *swarm, const struct swarm_config *co
 void swarm_run(const struct swarm_config *config, struct journal *journal, struct swarm_result *ret)
 {
     struct swarm *swarm = calloc(1, sizeof *swarm);
-    if (swarm == NULL) {
+    if (swarm == nullptr) {
         abort();
     }
     struct cluster_config cluster_config;

@@ -135,7 +135,7 @@ static const struct scenario_action settings[] = {
     {"checked", set_checked},
     {"docker", set_docker},
     {"members on", set_members},
-    {NULL, NULL},
+    {nullptr, nullptr},
 };
 
 /* The daemon and its addresses are gone without a word, but its host remembers its votes. */
@@ -338,7 +338,7 @@ static const struct scenario_action actions[] = {
     {"dual", run_dual},
     {"gap", run_gap},
     {"announcements NODE", run_announcements},
-    {NULL, NULL},
+    {nullptr, nullptr},
 };
 
 static void run_line(struct story *story, char *line)
@@ -348,10 +348,10 @@ static void run_line(struct story *story, char *line)
     if (line[0] == '\0' || line[0] == '#') {
         return;
     }
-    if (scenario->cluster == NULL && strncmp(line, "at ", 3) == 0) {
+    if (scenario->cluster == nullptr && strncmp(line, "at ", 3) == 0) {
         scenario->cluster = cluster_new(&story->config);
     }
-    if (scenario->cluster == NULL) {
+    if (scenario->cluster == nullptr) {
         if (!scenario_parse_action(scenario, settings, line, &step)) {
             fail(story, scenario->error);
         }
@@ -369,14 +369,14 @@ static void run_line(struct story *story, char *line)
 static char *read_file(const char *path)
 {
     FILE *file = fopen(path, "r");
-    if (file == NULL) {
+    if (file == nullptr) {
         perror(path);
         exit(2);
     }
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     FILE *copy = open_memstream(&text, &size);
-    assert(copy != NULL);
+    assert(copy != nullptr);
     char buffer[4096];
     for (size_t n; (n = fread(buffer, 1, sizeof buffer, file)) > 0;) {
         fwrite(buffer, 1, n, copy);
@@ -389,7 +389,7 @@ static char *read_file(const char *path)
 /* Runs a story's commands, and returns its trace. The caller frees it. */
 static char *run_story(const char *path, const char *commands_text)
 {
-    char *trace = NULL;
+    char *trace = nullptr;
     size_t size = 0;
     struct story story = {.file = path,
                           .scenario = {.more_actions = actions, .arg = &story},
@@ -399,12 +399,12 @@ static char *run_story(const char *path, const char *commands_text)
                                      .fail_open = true,
                                      .seed = 1}};
     story.config.trace = open_memstream(&trace, &size);
-    assert(story.config.trace != NULL);
+    assert(story.config.trace != nullptr);
     char *text = strdup(commands_text);
-    assert(text != NULL);
-    for (char *line = text; line != NULL && *line != '\0';) {
+    assert(text != nullptr);
+    for (char *line = text; line != nullptr && *line != '\0';) {
         char *end = strchr(line, '\n');
-        if (end != NULL) {
+        if (end != nullptr) {
             *end++ = '\0';
         }
         story.line++;
@@ -413,7 +413,7 @@ static char *run_story(const char *path, const char *commands_text)
     }
     free(text);
     fclose(story.config.trace);
-    if (story.scenario.cluster != NULL) {
+    if (story.scenario.cluster != nullptr) {
         cluster_free(story.scenario.cluster);
     }
     return trace;
@@ -423,18 +423,18 @@ static int check_story(const char *path, bool write)
 {
     char *text = read_file(path);
     char *dashes = strstr(text, DASHES);
-    if (dashes == NULL) {
+    if (dashes == nullptr) {
         fprintf(stderr, "%s: no line of four dashes\n", path);
         return 2;
     }
     char *expected = strdup(dashes + strlen(DASHES));
-    assert(expected != NULL);
+    assert(expected != nullptr);
     *dashes = '\0';
     char *trace = run_story(path, text);
     int result = 0;
     if (write) {
         FILE *file = fopen(path, "w");
-        assert(file != NULL);
+        assert(file != nullptr);
         fprintf(file, "%s%s%s", text, DASHES, trace);
         fclose(file);
     } else if (strcmp(trace, expected) != 0) {

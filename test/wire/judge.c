@@ -14,7 +14,7 @@
 static json_t *answer(struct vector_judge *judge, const json_t *line)
 {
     const json_t *node = json_object_get(line, "node");
-    if (node == NULL)
+    if (node == nullptr)
         return vector_judge_step(judge, line);
     return json_pack("{s:b}", "refused", vector_judge_init(judge, node) != 0);
 }
@@ -22,12 +22,12 @@ static json_t *answer(struct vector_judge *judge, const json_t *line)
 int main(void)
 {
     struct vector_judge *judge = calloc(1, sizeof(*judge));
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
-    vector_json_require(judge != NULL);
+    vector_json_require(judge != nullptr);
     while (getline(&text, &size, stdin) > 0) {
-        json_t *line = json_loads(text, 0, NULL);
-        vector_json_require(line != NULL);
+        json_t *line = json_loads(text, 0, nullptr);
+        vector_json_require(line != nullptr);
         json_t *said = answer(judge, line);
         (void)json_dumpf(said, stdout, JSON_COMPACT);
         (void)putchar('\n');

@@ -52,7 +52,7 @@ static int forget_node(const struct invocation *invocation, const char *name)
     const int64_t end_ms = clock_now_ms() + TIMEOUT_MS;
     char request[CONTROL_REQUEST_MAX];
     struct node_match found = {.match = NAME_EXACT};
-    json_t *answer = NULL;
+    json_t *answer = nullptr;
 
     (void)snprintf(request, sizeof(request), CONTROL_FORGET " %s", name);
     int code = query_daemon(invocation, request, &answer);
@@ -74,7 +74,7 @@ static int forget_node(const struct invocation *invocation, const char *name)
 
 int forget_command(const struct invocation *invocation)
 {
-    const char *name = invocation->operand != NULL ? invocation->operand : "";
+    const char *name = invocation->operand != nullptr ? invocation->operand : "";
     struct node_match found;
 
     if (!name_is_valid(name))

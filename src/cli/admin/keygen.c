@@ -73,7 +73,7 @@ int keygen_command(const struct invocation *invocation)
     randombytes_buf(key, sizeof(key));
     conf_key_text(key, line);
     (void)buffer_append(line, sizeof(line), "\n");
-    if (invocation->operand != NULL) {
+    if (invocation->operand != nullptr) {
         error = file_mode_write_private(invocation->operand, line);
     } else {
         warn_if_readable(streams->out, streams->err);

@@ -12,13 +12,13 @@
 static bool print_result(const struct invocation *invocation, const char *what, const char *output,
                          const char *failure)
 {
-    if (output != NULL)
+    if (output != nullptr)
         (void)fprintf(invocation->streams.out, "the %s has accepted the test message%s%s\n", what,
                       output[0] != '\0' ? ": " : "", output);
-    if (failure != NULL)
+    if (failure != nullptr)
         cli_error(invocation->streams.err, "the %s failed: %s", what,
                   failure[0] != '\0' ? failure : "see the daemon's log");
-    return failure == NULL;
+    return failure == nullptr;
 }
 
 static int print_results(const struct invocation *invocation, const json_t *answer)
@@ -38,14 +38,14 @@ static int print_results(const struct invocation *invocation, const json_t *answ
 
 int message_command(const struct invocation *invocation)
 {
-    json_t *answer = NULL;
+    json_t *answer = nullptr;
     int code = query_daemon(invocation, CONTROL_TEST, &answer);
     const int64_t end_ms = clock_now_ms() + QUEUE_WAIT_MS + json_field_number(answer, "timeout_ms");
 
     while (code == CLI_DONE && json_field_number(answer, "timeout_ms") > 0 &&
            clock_now_ms() < end_ms) {
         json_decref(answer);
-        answer = NULL;
+        answer = nullptr;
         query_pause_ms(QUERY_POLL_MS);
         code = query_daemon(invocation, CONTROL_TEST_RESULT, &answer);
     }

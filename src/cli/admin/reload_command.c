@@ -11,7 +11,7 @@
 
 static int print_result(const struct invocation *invocation, const struct snapshot_reload *reload)
 {
-    if (reload->applied != NULL) {
+    if (reload->applied != nullptr) {
         (void)fprintf(invocation->streams.out, "applied: %s\n", reload->applied);
         return CLI_DONE;
     }
@@ -24,7 +24,7 @@ static int print_result(const struct invocation *invocation, const struct snapsh
 int reload_command(const struct invocation *invocation)
 {
     const int64_t end_ms = clock_now_ms() + TIMEOUT_MS;
-    json_t *answer = NULL;
+    json_t *answer = nullptr;
     int code = query_daemon(invocation, CONTROL_RELOAD, &answer);
     const int64_t number = json_field_number(answer, "number");
     bool is_finished = false;

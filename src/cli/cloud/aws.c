@@ -76,7 +76,7 @@ static enum outcome read_credentials(struct call *call)
     outcome = read_metadata(call, path, text, sizeof(text));
     if (outcome != OUTCOME_DONE)
         return outcome;
-    json_t *json = json_loads(text, 0, NULL);
+    json_t *json = json_loads(text, 0, nullptr);
     const bool is_whole =
         copy_word(call->token, sizeof(call->token), json_field_text_or(json, "Token", "")) &&
         copy_word(call->aws.secret_key, sizeof(call->aws.secret_key),
@@ -98,12 +98,12 @@ static bool is_id(const char *text)
 static enum outcome sign_in(struct call *call)
 {
     char found[CLOUD_ID_MAX] = "";
-    const char *region = call->region != NULL ? call->region : found;
+    const char *region = call->region != nullptr ? call->region : found;
     enum outcome outcome = open_session(call);
 
     if (outcome == OUTCOME_DONE)
         outcome = read_credentials(call);
-    if (outcome == OUTCOME_DONE && call->region == NULL)
+    if (outcome == OUTCOME_DONE && call->region == nullptr)
         outcome = read_metadata(call, "placement/region", found, sizeof(found));
     if (outcome != OUTCOME_DONE)
         return outcome;
@@ -117,10 +117,10 @@ static enum outcome sign_in(struct call *call)
 static bool is_in_subnet(const struct move *move, char *subnet)
 {
     char *slash = strchr(subnet, '/');
-    const int64_t prefix = slash != NULL ? number_leading(slash + 1, 10) : 0;
+    const int64_t prefix = slash != nullptr ? number_leading(slash + 1, 10) : 0;
     struct conf_address network;
 
-    if (slash == NULL || prefix < 1 || prefix > 32)
+    if (slash == nullptr || prefix < 1 || prefix > 32)
         return false;
     *slash = '\0';
     return conf_address_parse(subnet, &network) &&
@@ -135,7 +135,7 @@ static enum outcome try_interface(struct call *call, struct move *move, const ch
     enum outcome outcome;
 
     (void)snprintf(move->resource, sizeof(move->resource), "%s", mac);
-    if (call->instance == NULL) {
+    if (call->instance == nullptr) {
         outcome = read_interface(call, move, "subnet-ipv4-cidr-block", text);
         if (outcome == OUTCOME_REFUSED)
             return OUTCOME_DONE; /* the interface is in a subnet without IPv4 */
@@ -144,7 +144,7 @@ static enum outcome try_interface(struct call *call, struct move *move, const ch
     }
     outcome = read_interface(call, move, "interface-id", text);
     if (outcome == OUTCOME_DONE && is_id(text) &&
-        (call->instance == NULL || strcmp(call->instance, text) == 0))
+        (call->instance == nullptr || strcmp(call->instance, text) == 0))
         (void)copy_word(move->target, sizeof(move->target), text);
     return outcome;
 }
@@ -156,19 +156,19 @@ static enum outcome find_interface(struct call *call, struct move *move)
 
     for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
         char macs[LIST_MAX];
-        char *rest = NULL;
+        char *rest = nullptr;
         enum outcome outcome = read_metadata(call, lists[i], macs, sizeof(macs));
 
         if (outcome != OUTCOME_DONE)
             return outcome;
-        for (const char *mac = strtok_r(macs, "/\n", &rest); mac != NULL;
-             mac = strtok_r(NULL, "/\n", &rest)) {
+        for (const char *mac = strtok_r(macs, "/\n", &rest); mac != nullptr;
+             mac = strtok_r(nullptr, "/\n", &rest)) {
             outcome = try_interface(call, move, mac);
             if (outcome != OUTCOME_DONE || move->target[0] != '\0')
                 return outcome;
         }
     }
-    if (call->instance != NULL)
+    if (call->instance != nullptr)
         return http_fail(call, OUTCOME_REFUSED, "this instance has no network interface %s",
                          call->instance);
     return http_fail(call, OUTCOME_REFUSED, "this instance has no interface in that subnet");
@@ -186,7 +186,7 @@ static enum outcome prepare(struct call *call, struct move *move)
  * replies are too simple to justify an XML library. */
 static const char *cut_element(char *at, const char *tag)
 {
-    if (at == NULL)
+    if (at == nullptr)
         return "";
     at += strlen(tag);
     at[strcspn(at, "<")] = '\0';
@@ -219,7 +219,7 @@ static enum outcome request(struct call *call, const char *form, struct http_rep
         .sign_for_ec2 = true,
     };
 
-    if (call->api != NULL)
+    if (call->api != nullptr)
         (void)snprintf(url, sizeof(url), "%s/", call->api);
     else
         (void)snprintf(url, sizeof(url), "https://ec2.%s.amazonaws.%s/", region,
@@ -234,14 +234,14 @@ static enum outcome request(struct call *call, const char *form, struct http_rep
 static enum outcome await_metadata(struct call *call, struct move *move)
 {
     char addresses[LIST_MAX];
-    char *rest = NULL;
+    char *rest = nullptr;
     const enum outcome outcome = read_interface(call, move, "local-ipv4s", addresses);
 
     move->place = PLACE_IN_TRANSIT;
     if (outcome != OUTCOME_DONE)
         return outcome;
-    for (const char *address = strtok_r(addresses, "\n", &rest); address != NULL;
-         address = strtok_r(NULL, "\n", &rest))
+    for (const char *address = strtok_r(addresses, "\n", &rest); address != nullptr;
+         address = strtok_r(nullptr, "\n", &rest))
         if (strcmp(address, move->address) == 0)
             move->place = PLACE_HERE;
     return OUTCOME_DONE;
@@ -262,7 +262,7 @@ static enum outcome locate(struct call *call, struct move *move)
                    move->address);
     enum outcome outcome = request(call, form, &reply);
     move->place = PLACE_NOWHERE;
-    if (outcome == OUTCOME_DONE && strstr(reply.body, element) != NULL)
+    if (outcome == OUTCOME_DONE && strstr(reply.body, element) != nullptr)
         outcome = await_metadata(call, move);
     free(reply.body);
     return outcome;

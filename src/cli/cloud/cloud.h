@@ -29,11 +29,11 @@ enum outcome {
 
 struct call {
     const struct provider *provider;
-    const char *api;        /* base URL; NULL: AWS derives it from the region */
+    const char *api;        /* base URL; nullptr: AWS derives it from the region */
     const char *metadata;   /* base URL */
-    const char *token_file; /* may be NULL */
-    const char *instance;   /* --instance; NULL: query the metadata service */
-    const char *region;     /* --region, or NULL; AWS only */
+    const char *token_file; /* may be nullptr */
+    const char *instance;   /* --instance; nullptr: query the metadata service */
+    const char *region;     /* --region, or nullptr; AWS only */
     const char *vip;
     const char *socket; /* the daemon's control socket */
     bool is_reassert;   /* `reassert` event: the addresses may already be assigned here */
@@ -92,7 +92,7 @@ struct provider {
     provider_step *prepare; /* gets the credentials and sets `target` */
     provider_step *locate;  /* sets `place` */
     provider_step *assign;  /* assigns, or unassigns if `must_unassign`; may set it or `action` */
-    provider_step *await;   /* polls `action` once; NULL if the API has no actions */
+    provider_step *await;   /* polls `action` once; nullptr if the API has no actions */
     /* For rest_send(): records a reply whose status is not 2xx. */
     enum outcome (*reject)(struct call *call, const struct rest_reply *reply);
 };

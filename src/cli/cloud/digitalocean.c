@@ -37,7 +37,7 @@ static enum outcome locate(struct call *call, struct move *move)
 {
     struct rest_reply reply;
     const enum outcome outcome =
-        rest_send(call, NULL, &reply, "/%s/%s", api_collection(move), move->address);
+        rest_send(call, nullptr, &reply, "/%s/%s", api_collection(move), move->address);
     const json_t *ip =
         json_object_get(reply.json, move->ip.family == AF_INET ? "reserved_ip" : "reserved_ipv6");
 
@@ -55,9 +55,9 @@ static enum outcome locate(struct call *call, struct move *move)
  * That may be the wanted address, if an earlier request has just completed. */
 static enum outcome judge_unprocessable(struct call *call, struct move *move, const char *message)
 {
-    if (strcasestr(message, "pending") != NULL)
+    if (strcasestr(message, "pending") != nullptr)
         return OUTCOME_RETRY;
-    if (strcasestr(message, "already assigned") != NULL && locate(call, move) == OUTCOME_DONE &&
+    if (strcasestr(message, "already assigned") != nullptr && locate(call, move) == OUTCOME_DONE &&
         (move->place == PLACE_HERE || move->place == PLACE_IN_TRANSIT))
         return OUTCOME_RETRY;
     return OUTCOME_REFUSED;
@@ -83,10 +83,11 @@ static enum outcome poll_action(struct call *call, struct move *move)
 {
     struct rest_reply reply;
     /* The per-address endpoint needs no extra token scope, but exists for IPv4 only. */
-    enum outcome outcome = move->ip.family == AF_INET
-                               ? rest_send(call, NULL, &reply, "/reserved_ips/%s/actions/%" PRId64,
-                                           move->address, move->action)
-                               : rest_send(call, NULL, &reply, "/actions/%" PRId64, move->action);
+    enum outcome outcome =
+        move->ip.family == AF_INET
+            ? rest_send(call, nullptr, &reply, "/reserved_ips/%s/actions/%" PRId64, move->address,
+                        move->action)
+            : rest_send(call, nullptr, &reply, "/actions/%" PRId64, move->action);
     const json_t *action = json_object_get(reply.json, "action");
 
     move->is_completed = json_field_is(action, "status", "completed");

@@ -60,7 +60,7 @@ static enum outcome locate(struct call *call, struct move *move)
     for (unsigned i = 0; i < PAGES_MAX && page > 0; i++) {
         struct rest_reply reply;
         const enum outcome outcome =
-            rest_send(call, NULL, &reply, "/floating_ips?per_page=50&page=%" PRId64, page);
+            rest_send(call, nullptr, &reply, "/floating_ips?per_page=50&page=%" PRId64, page);
         const bool found = find_in_page(reply.json, move);
 
         page = json_field_number(json_object_get(json_object_get(reply.json, "meta"), "pagination"),
@@ -95,7 +95,7 @@ static enum outcome assign(struct call *call, struct move *move)
 static enum outcome poll_action(struct call *call, struct move *move)
 {
     struct rest_reply reply;
-    enum outcome outcome = rest_send(call, NULL, &reply, "/actions/%" PRId64, move->action);
+    enum outcome outcome = rest_send(call, nullptr, &reply, "/actions/%" PRId64, move->action);
     const json_t *action = json_object_get(reply.json, "action");
     const json_t *error = json_object_get(action, "error");
 

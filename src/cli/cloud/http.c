@@ -31,7 +31,7 @@ static bool quotes_secret(const struct call *call, const char *text)
     const char *const secrets[] = {call->token, call->aws.session, call->aws.secret_key};
 
     for (size_t i = 0; i < ARRAY_SIZE(secrets); i++)
-        if (secrets[i][0] != '\0' && strstr(text, secrets[i]) != NULL)
+        if (secrets[i][0] != '\0' && strstr(text, secrets[i]) != nullptr)
             return true;
     return false;
 }
@@ -39,17 +39,18 @@ static bool quotes_secret(const struct call *call, const char *text)
 enum outcome http_fail(struct call *call, enum outcome outcome, const char *format, ...)
 {
     va_list arguments;
-    char *text = NULL;
+    char *text = nullptr;
 
     va_start(arguments, format);
     if (vasprintf(&text, format, arguments) < 0)
-        text = NULL;
+        text = nullptr;
     va_end(arguments);
-    const bool is_hidden = text != NULL && quotes_secret(call, text);
-    if (text != NULL && call->token_file != NULL) /* the path may be a token given by mistake */
+    const bool is_hidden = text != nullptr && quotes_secret(call, text);
+    if (text != nullptr &&
+        call->token_file != nullptr) /* the path may be a token given by mistake */
         secret_hide_quoted(text, call->token_file);
     ipc_text_set(call->error, sizeof(call->error),
-                 text == NULL ? "out of memory"
+                 text == nullptr ? "out of memory"
                  : is_hidden
                      ? "the API's error message is hidden because it contains the credentials"
                      : text);
@@ -81,9 +82,9 @@ static size_t on_body(const char *bytes, size_t size, size_t count, void *arg)
     const size_t length = size * count;
     char *body = length <= BODY_MAX - reply->length
                      ? realloc(reply->body, reply->length + length + 1)
-                     : NULL;
+                     : nullptr;
 
-    if (body == NULL)
+    if (body == nullptr)
         return 0;
     memcpy(body + reply->length, bytes, length);
     reply->body = body;
@@ -105,7 +106,7 @@ static size_t on_header(const char *bytes, size_t size, size_t count, void *arg)
     if (size * count < sizeof(line))
         memcpy(line, bytes, size * count);
     char *value = strchr(line, ':');
-    if (value == NULL)
+    if (value == nullptr)
         return size * count;
     *value++ = '\0';
     if (strcasecmp(line, "Retry-After") == 0)
@@ -113,25 +114,25 @@ static size_t on_header(const char *bytes, size_t size, size_t count, void *arg)
     else if (strcasecmp(line, "RateLimit-Reset") == 0)
         reply->reset_s = not_negative(number_leading(value, 10));
     else if (strcasecmp(line, "Date") == 0)
-        reply->date_s = not_negative(curl_getdate(value, NULL));
+        reply->date_s = not_negative(curl_getdate(value, nullptr));
     return size * count;
 }
 
 /* Builds the header list. If a header is lost for lack of memory, the API refuses the request. */
 static struct curl_slist *list_headers(const struct http_request *request)
 {
-    struct curl_slist *list = NULL;
+    struct curl_slist *list = nullptr;
 
     for (size_t i = 0; i < HTTP_HEADERS_MAX; i++) {
         const struct http_header *header = &request->headers[i];
         char line[CLOUD_SECRET_MAX + 64];
         struct curl_slist *longer;
 
-        if (header->value == NULL)
+        if (header->value == nullptr)
             continue;
         (void)snprintf(line, sizeof(line), "%s %s", header->name, header->value);
         longer = curl_slist_append(list, line);
-        if (longer != NULL)
+        if (longer != nullptr)
             list = longer;
     }
     return list;
@@ -157,7 +158,7 @@ enum outcome http_send(struct call *call, const struct http_request *request,
     CURLcode code;
 
     *ret = (struct http_reply){.body = calloc(1, 1)};
-    if (ret->body == NULL)
+    if (ret->body == nullptr)
         return http_fail(call, OUTCOME_RETRY, "out of memory");
     if (request->sign_for_ec2 && sign_for_ec2(call) != CURLE_OK)
         return http_fail(call, OUTCOME_REFUSED,
@@ -173,7 +174,7 @@ enum outcome http_send(struct call *call, const struct http_request *request,
     (void)curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, error);
     (void)curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
     (void)curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->method);
-    if (request->body != NULL)
+    if (request->body != nullptr)
         (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request->body);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, ret);

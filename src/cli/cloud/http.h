@@ -19,7 +19,7 @@ struct http_header {
 };
 
 struct http_request {
-    const char *method; /* NULL: GET, or POST if there is a body */
+    const char *method; /* nullptr: GET, or POST if there is a body */
     const char *url;
     const char *body;
     struct http_header headers[HTTP_HEADERS_MAX]; /* headers without a value are omitted */

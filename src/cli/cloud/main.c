@@ -44,7 +44,7 @@ static const char *getenv_or_empty(const char *name)
 {
     const char *value = getenv(name);
 
-    return value != NULL ? value : "";
+    return value != nullptr ? value : "";
 }
 
 /* Parses --instance. "ID" applies to any node and "NODE=ID" to one, so that all nodes can share one
@@ -54,7 +54,7 @@ static void parse_instance(struct call *call, const char *text)
     const char *node = getenv_or_empty("VIPGOSSIP_NODE");
     const char *equals = strrchr(text, '=');
 
-    if (equals == NULL)
+    if (equals == nullptr)
         call->instance = text;
     else if (strlen(node) == (size_t)(equals - text) && strncmp(text, node, strlen(node)) == 0)
         call->instance = equals + 1;
@@ -63,15 +63,19 @@ static void parse_instance(struct call *call, const char *text)
 static bool parse_options(int argc, char **argv, struct call *call, struct arguments *ret)
 {
     static const struct option options[] = {
-        {"api", required_argument, NULL, 'a'},      {"help", no_argument, NULL, 'h'},
-        {"instance", required_argument, NULL, 'i'}, {"metadata", required_argument, NULL, 'm'},
-        {"region", required_argument, NULL, 'r'},   {"token-file", required_argument, NULL, 't'},
-        {"vip", required_argument, NULL, 'v'},      {NULL, 0, NULL, 0},
+        {"api", required_argument, nullptr, 'a'},
+        {"help", no_argument, nullptr, 'h'},
+        {"instance", required_argument, nullptr, 'i'},
+        {"metadata", required_argument, nullptr, 'm'},
+        {"region", required_argument, nullptr, 'r'},
+        {"token-file", required_argument, nullptr, 't'},
+        {"vip", required_argument, nullptr, 'v'},
+        {nullptr, 0, nullptr, 0},
     };
 
     opterr = 0; /* getopt's error message could reveal a token given as "--token=..." */
     for (;;) {
-        switch (getopt_long(argc, argv, "", options, NULL)) {
+        switch (getopt_long(argc, argv, "", options, nullptr)) {
         case -1:
             return true;
         case 'a':
@@ -108,7 +112,7 @@ static bool is_base_url(const char *url)
            http_is_word(url) && strlen(url) < BASE_URL_MAX && url[strlen(url) - 1] != '/';
 }
 
-/* Parses the command line. Returns an error message, or NULL. */
+/* Parses the command line. Returns an error message, or nullptr. */
 static const char *parse_arguments(int argc, char **argv, struct call *call, struct arguments *ret)
 {
     if (!parse_options(argc, argv, call, ret))
@@ -116,21 +120,22 @@ static const char *parse_arguments(int argc, char **argv, struct call *call, str
     for (size_t i = 0; i < ARRAY_SIZE(providers); i++)
         if (optind == argc - 1 && strcmp(argv[optind], providers[i]->name) == 0)
             call->provider = providers[i];
-    if (call->provider == NULL)
+    if (call->provider == nullptr)
         return "specify one provider: aws, digitalocean or hetzner";
-    if (call->provider == &aws_provider && call->token_file != NULL)
+    if (call->provider == &aws_provider && call->token_file != nullptr)
         return "aws uses the instance's IAM role, not --token-file";
-    if (call->provider != &aws_provider && call->region != NULL)
+    if (call->provider != &aws_provider && call->region != nullptr)
         return "--region is for aws only";
-    if (call->provider != &aws_provider && (call->token_file == NULL || call->token_file[0] != '/'))
+    if (call->provider != &aws_provider &&
+        (call->token_file == nullptr || call->token_file[0] != '/'))
         return "--token-file must be the absolute path of a file with the API token";
-    if (call->api == NULL)
+    if (call->api == nullptr)
         call->api = call->provider->api;
-    if (call->metadata == NULL)
+    if (call->metadata == nullptr)
         call->metadata = call->provider->metadata;
-    if ((call->api != NULL && !is_base_url(call->api)) || !is_base_url(call->metadata))
+    if ((call->api != nullptr && !is_base_url(call->api)) || !is_base_url(call->metadata))
         return "--api and --metadata take an http or https URL without a trailing slash";
-    return NULL;
+    return nullptr;
 }
 
 /* Parses a list of addresses. Returns their number, or 0 if one is invalid. */
@@ -175,7 +180,7 @@ static void set_deadline(struct call *call, long timeout_ms)
     call->timeout_ms = timeout_ms;
     is_reassert = call->is_reassert;
     (void)signal(SIGALRM, on_alarm);
-    (void)setitimer(ITIMER_REAL, &timer, NULL);
+    (void)setitimer(ITIMER_REAL, &timer, nullptr);
 }
 
 static int refuse(const char *why)
@@ -196,7 +201,7 @@ static int run(struct call *call)
     set_deadline(call, timeout_ms);
     (void)signal(SIGPIPE, SIG_IGN);
     call->curl = curl_easy_init();
-    if (call->curl == NULL)
+    if (call->curl == nullptr)
         return refuse("cannot initialise libcurl");
     const int exit_code = move_all(call, moves, count);
     (void)fflush(stdout);
@@ -219,7 +224,7 @@ int main(int argc, char **argv)
     call.is_reassert = strcmp(event, "reassert") == 0;
     if (strcmp(event, "holding") != 0 && !call.is_reassert)
         return 0;
-    if (mistake != NULL)
+    if (mistake != nullptr)
         return refuse(mistake);
     if (arguments.names_vips && !arguments.names_this_vip)
         return 0;

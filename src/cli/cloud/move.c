@@ -37,16 +37,16 @@ enum hold {
  * determined. */
 static bool is_local(const struct move *move, unsigned flags)
 {
-    struct ifaddrs *list = NULL;
+    struct ifaddrs *list = nullptr;
     bool ret = getifaddrs(&list) != 0;
 
-    for (const struct ifaddrs *one = list; one != NULL && !ret; one = one->ifa_next) {
+    for (const struct ifaddrs *one = list; one != nullptr && !ret; one = one->ifa_next) {
         struct conf_address ip;
 
-        ret = one->ifa_addr != NULL && (one->ifa_flags & flags) == flags &&
+        ret = one->ifa_addr != nullptr && (one->ifa_flags & flags) == flags &&
               endpoint_read(one->ifa_addr, &ip) && conf_address_equal(&ip, &move->ip);
     }
-    if (list != NULL)
+    if (list != nullptr)
         freeifaddrs(list);
     return ret;
 }
@@ -66,7 +66,7 @@ static enum hold query_hold(struct call *call, const struct move *move)
     enum hold hold = HOLD_UNKNOWN;
     struct client_error error = {"vipgossipd does not reply"};
     struct client client;
-    json_t *facts = NULL;
+    json_t *facts = nullptr;
     const json_t *vip;
     size_t i;
 
@@ -163,7 +163,7 @@ static void put_back(struct call *call, const struct move *move, bool is_retried
  * so it is never overwritten. */
 struct conclusion {
     enum outcome outcome;
-    char text[INET6_ADDRSTRLEN + sizeof(((struct call *)NULL)->error) + 2];
+    char text[INET6_ADDRSTRLEN + sizeof(((struct call *)nullptr)->error) + 2];
 };
 
 /* Returns true if an address needs another round. */
@@ -230,7 +230,7 @@ static int run_rounds(struct call *call, struct move *moves, size_t count,
         if (clock_now_ms() + wait_ms + ATTEMPT_MIN_MS > call->deadline_ms ||
             has_only_failed_lookups(call, moves, count))
             return IPC_HOOK_NOT_MOVED;
-        (void)poll(NULL, 0, (int)wait_ms);
+        (void)poll(nullptr, 0, (int)wait_ms);
         pause_ms = 2 * pause_ms < PAUSE_MAX_MS ? 2 * pause_ms : PAUSE_MAX_MS;
     }
 }

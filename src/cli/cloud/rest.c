@@ -90,7 +90,7 @@ enum outcome rest_prepare(struct call *call, struct move *move)
     enum outcome outcome = read_token(call);
 
     (void)snprintf(url, sizeof(url), "%s%s", call->metadata, call->provider->id_path);
-    if (call->instance != NULL)
+    if (call->instance != nullptr)
         (void)snprintf(id, sizeof(id), "%s", call->instance);
     else if (outcome == OUTCOME_DONE)
         outcome = http_read_text(call, &(struct http_request){.url = url}, id, sizeof(id));
@@ -111,7 +111,7 @@ enum outcome rest_send(struct call *call, const char *body, struct rest_reply *r
         .url = url,
         .body = body,
         .headers = {{"Authorization: Bearer", call->token},
-                    {"Content-Type:", body != NULL ? "application/json" : NULL}},
+                    {"Content-Type:", body != nullptr ? "application/json" : nullptr}},
     };
 
     (void)snprintf(url, sizeof(url), "%s", call->api);
@@ -119,9 +119,9 @@ enum outcome rest_send(struct call *call, const char *body, struct rest_reply *r
     (void)buffer_vappend(url, sizeof(url), path, arguments);
     va_end(arguments);
     const enum outcome outcome = http_send(call, &request, &ret->http);
-    ret->json = outcome == OUTCOME_DONE ? json_loads(ret->http.body, 0, NULL) : NULL;
+    ret->json = outcome == OUTCOME_DONE ? json_loads(ret->http.body, 0, nullptr) : nullptr;
     free(ret->http.body);
-    ret->http.body = NULL;
+    ret->http.body = nullptr;
     if (outcome != OUTCOME_DONE || ret->http.status / 100 == 2)
         return outcome;
     return call->provider->reject(call, ret);

@@ -14,7 +14,7 @@ enum outcome rest_prepare(struct call *call, struct move *move);
 
 struct rest_reply {
     struct http_reply http; /* without its body */
-    json_t *json;           /* NULL unless the body is JSON; the caller releases it */
+    json_t *json;           /* nullptr unless the body is JSON; the caller releases it */
 };
 
 /* Sends a GET, or a POST if there is a `body`. Returns OUTCOME_DONE for a status of 2xx. */

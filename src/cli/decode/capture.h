@@ -59,7 +59,7 @@ struct capture {
     size_t returned;
     uint8_t packet[CAPTURE_PACKET_MAX];
     char error[CAPTURE_TEXT_MAX]; /* set when a function returns -1 */
-    const char *decompressor;     /* the decompressor that the file needs, or NULL */
+    const char *decompressor;     /* the decompressor that the file needs, or nullptr */
 };
 
 /* Detects the format of `file`, which the caller still owns. Returns 0, or -1 and sets `error`. */

@@ -116,7 +116,7 @@ static bool skip_link_header(uint32_t link_type, struct packet *packet)
 
 static bool read_frame(uint32_t link_type, struct packet packet, struct captured *ret)
 {
-    *ret = (struct captured){.bytes = NULL};
+    *ret = (struct captured){.bytes = nullptr};
     if (!skip_link_header(link_type, &packet) || packet.length == 0)
         return false;
     /* Non-IP packets, such as ARP on "any", fail this test or a later one. */

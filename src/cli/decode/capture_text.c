@@ -53,12 +53,12 @@ static bool read_line(struct capture *capture)
     return capture->text_length > 0;
 }
 
-/* Returns the next byte of a row, or NULL if a wider gap marks the end of the hex column. */
+/* Returns the next byte of a row, or nullptr if a wider gap marks the end of the hex column. */
 static const char *next_byte(const char *text, bool is_halfway)
 {
     const size_t blanks = strspn(text, " ");
 
-    return blanks <= 1 || (blanks == 2 && is_halfway) ? text + blanks : NULL;
+    return blanks <= 1 || (blanks == 2 && is_halfway) ? text + blanks : nullptr;
 }
 
 /* Parses a row such as "0x0010: 4500 018c E...": an offset, the bytes, and their ASCII form. */
@@ -76,7 +76,7 @@ static bool read_row(const char *text, struct row *ret)
     *ret = (struct row){.offset = (size_t)number_leading(text, 16)};
     at += has_colon ? 1 : 0;
     at += strspn(at, " ");
-    while (at != NULL && ret->count < ROW_BYTES_MAX && strspn(at, hexadecimal) >= 2) {
+    while (at != nullptr && ret->count < ROW_BYTES_MAX && strspn(at, hexadecimal) >= 2) {
         const char byte[] = {at[0], at[1], '\0'};
         ret->bytes[ret->count++] = (uint8_t)number_leading(byte, 16);
         at = next_byte(at + 2, !has_colon && ret->count == HEXDUMP_HALFWAY);
@@ -203,7 +203,7 @@ static int add_digit(struct capture *capture, struct hex_line *place, int charac
         place->in_comment = true;
         return 0;
     }
-    if (!place->has_half && memchr(separators, character, sizeof(separators)) != NULL)
+    if (!place->has_half && memchr(separators, character, sizeof(separators)) != nullptr)
         return 0;
     if (isxdigit(character) == 0)
         return refuse(capture, capture->line, "invalid hex digit");

@@ -62,7 +62,7 @@ static enum drop open_beacon(const struct conf *conf, const struct conf_keys *ke
 }
 
 /*
- * Verifies a beacon (discovery packet) with `keys`, which may be NULL, and prints it. In an open
+ * Verifies a beacon (discovery packet) with `keys`, which may be nullptr, and prints it. In an open
  * cluster, adds the nodes that the beacon lists to `conf`, so that their datagrams can be verified.
  * Returns false if the beacon is invalid.
  */
@@ -71,7 +71,7 @@ static bool decode_beacon(const struct decode_text *text, struct conf *conf,
 {
     struct beacon beacon;
 
-    if (keys == NULL) {
+    if (keys == nullptr) {
         decode_text_line(text, "beacon", "cannot verify the sender without the key");
         return true;
     }
@@ -122,21 +122,21 @@ static bool read_configuration(struct decoder *decoder, const char *path)
     struct conf_error error;
     int result;
 
-    if (path == NULL && conf_environment_is_source()) {
-        result = conf_read_environment(NULL, &decoder->conf, &error);
+    if (path == nullptr && conf_environment_is_source()) {
+        result = conf_read_environment(nullptr, &decoder->conf, &error);
     } else {
-        if (path == NULL && access(CONF_FILE_DEFAULT, F_OK) != 0) {
+        if (path == nullptr && access(CONF_FILE_DEFAULT, F_OK) != 0) {
             (void)strcpy(decoder->without_keys,
                          CONF_FILE_DEFAULT " does not exist; use --config FILE");
             return true;
         }
-        result =
-            conf_read_file(path != NULL ? path : CONF_FILE_DEFAULT, NULL, &decoder->conf, &error);
+        result = conf_read_file(path != nullptr ? path : CONF_FILE_DEFAULT, nullptr, &decoder->conf,
+                                &error);
     }
     if (result == 0) {
         decoder->text.conf = &decoder->conf;
         decoder->has_keys = conf_keys_read(&decoder->conf, &decoder->keys, &error) == 0;
-    } else if (path != NULL) {
+    } else if (path != nullptr) {
         return CLI_FAIL(false, decoder->streams->err, "%s", error.text);
     }
     if (!decoder->has_keys)
@@ -283,7 +283,7 @@ static void decode_one(struct decoder *decoder, const struct captured *captured)
 
     if (wire_is_beacon(captured->bytes, captured->length) && !captured->is_truncated) {
         decoder->any_bad |= !decode_beacon(
-            &decoder->text, &decoder->conf, decoder->has_keys ? &decoder->keys : NULL,
+            &decoder->text, &decoder->conf, decoder->has_keys ? &decoder->keys : nullptr,
             (struct keyring_span){captured->bytes, captured->length});
         decoder->self = NO_SELF; /* rebuild the keyring: the beacon may have added nodes */
         return;
@@ -327,9 +327,10 @@ static int decode_file(struct decoder *decoder, FILE *file, uint16_t port)
     struct output unpacked = {0};
     int result = capture_open(capture, file, port);
 
-    if (capture->decompressor != NULL && lseek(fileno(file), 0, SEEK_SET) == 0)
-        unpacked = output_filter((const char *[]){capture->decompressor, NULL}, fileno(file), -1);
-    if (unpacked.stream != NULL)
+    if (capture->decompressor != nullptr && lseek(fileno(file), 0, SEEK_SET) == 0)
+        unpacked =
+            output_filter((const char *[]){capture->decompressor, nullptr}, fileno(file), -1);
+    if (unpacked.stream != nullptr)
         result = capture_open(capture, unpacked.stream, port);
     if (result == 0)
         result = decode_each(decoder);
@@ -339,12 +340,13 @@ static int decode_file(struct decoder *decoder, FILE *file, uint16_t port)
 
 static int decode_all(struct decoder *decoder, const char *path)
 {
-    FILE *file = path == NULL || strcmp(path, "-") == 0 ? decoder->streams->in : fopen(path, "re");
+    FILE *file =
+        path == nullptr || strcmp(path, "-") == 0 ? decoder->streams->in : fopen(path, "re");
     const char *name = file == decoder->streams->in ? "standard input" : path;
 
-    if (file == NULL)
+    if (file == nullptr)
         return CLI_FAIL(CLI_REFUSED, decoder->streams->err, "%s: %s", path, strerror(errno));
-    const uint16_t port = decoder->text.conf != NULL ? decoder->conf.port : PORT_DEFAULT;
+    const uint16_t port = decoder->text.conf != nullptr ? decoder->conf.port : PORT_DEFAULT;
     const int result = decode_file(decoder, file, port);
     if (file != decoder->streams->in)
         (void)fclose(file);
@@ -363,7 +365,7 @@ int decode_command(const struct invocation *invocation)
     struct decoder *decoder = calloc(1, sizeof(*decoder));
     int code = CLI_REFUSED;
 
-    if (decoder == NULL || sodium_init() < 0) {
+    if (decoder == nullptr || sodium_init() < 0) {
         cli_error(invocation->streams.err, "out of memory");
         free(decoder);
         return CLI_REFUSED;

@@ -29,7 +29,7 @@ void decode_text_captured(const struct decode_text *text, uint64_t number,
         const time_t seconds = (time_t)captured->time_s;
         struct tm local;
         char clock[32] = "";
-        if (localtime_r(&seconds, &local) != NULL)
+        if (localtime_r(&seconds, &local) != nullptr)
             (void)strftime(clock, sizeof(clock), "%Y-%m-%d %H:%M:%S", &local);
         (void)fprintf(text->out, ", %s.%06" PRIu32, clock, captured->time_us);
     }
@@ -52,7 +52,7 @@ static struct name node_name(const struct decode_text *text, uint32_t id)
     const int node = decode_text_node(text->conf, id);
     struct name name = number_name(id);
 
-    if (text->conf != NULL && node >= 0)
+    if (text->conf != nullptr && node >= 0)
         (void)strcpy(name.text, text->conf->nodes[node].name);
     return name;
 }
@@ -61,7 +61,7 @@ void decode_text_header(const struct decode_text *text, const struct header *hea
 {
     struct name cluster = number_name(header->cluster);
 
-    if (text->conf != NULL && name_id(text->conf->cluster) == header->cluster)
+    if (text->conf != nullptr && name_id(text->conf->cluster) == header->cluster)
         (void)strcpy(cluster.text, text->conf->cluster);
     decode_text_line(
         text, "header",
@@ -85,7 +85,7 @@ static struct name vip_name(const struct decode_text *text, uint32_t id)
 {
     struct name name = number_name(id);
 
-    for (int v = 0; text->conf != NULL && v < text->conf->vip_count; v++)
+    for (int v = 0; text->conf != nullptr && v < text->conf->vip_count; v++)
         if (name_id(text->conf->vips[v].name) == id)
             (void)strcpy(name.text, text->conf->vips[v].name);
     return name;
@@ -394,7 +394,7 @@ void decode_text_items(const struct decode_text *text, uint32_t sender,
 
 int decode_text_node(const struct conf *conf, uint32_t id)
 {
-    for (int n = 0; conf != NULL && n < conf->node_count; n++)
+    for (int n = 0; conf != nullptr && n < conf->node_count; n++)
         if (name_id(conf->nodes[n].name) == id)
             return n;
     return -1;

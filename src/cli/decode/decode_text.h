@@ -12,7 +12,7 @@
 
 struct decode_text {
     FILE *out;
-    const struct conf *conf; /* NULL: ids are printed as numbers */
+    const struct conf *conf; /* nullptr: ids are printed as numbers */
 };
 
 /* Prints a heading such as "datagram 3: 216 bytes, 192.0.2.1 port 7112 to 192.0.2.2 port 7112". */
@@ -27,5 +27,5 @@ __attribute__((format(printf, 3, 4))) void decode_text_line(const struct decode_
 void decode_text_items(const struct decode_text *text, uint32_t sender,
                        const struct inspect_items *items, const struct keyring *keyring);
 
-/* Returns the index of the node with that id in `conf` (may be NULL), or -1. */
+/* Returns the index of the node with that id in `conf` (may be nullptr), or -1. */
 int decode_text_node(const struct conf *conf, uint32_t id);

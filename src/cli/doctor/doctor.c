@@ -163,10 +163,10 @@ static int try_socket(const char *path, long *ret_pid)
 static void read_configuration(struct doctor *doctor, const char *given)
 {
     const bool environment =
-        given != NULL ? conf_environment_is_used() : conf_environment_is_source();
+        given != nullptr ? conf_environment_is_used() : conf_environment_is_source();
     long pid;
 
-    if (environment && given != NULL) {
+    if (environment && given != nullptr) {
         (void)snprintf(doctor->conf_error.text, sizeof(doctor->conf_error.text),
                        "-c cannot be combined with %s: use either a file or the environment",
                        conf_environment_selector());
@@ -176,13 +176,13 @@ static void read_configuration(struct doctor *doctor, const char *given)
     if (environment) {
         doctor->source = "the environment";
     } else {
-        doctor->file = given != NULL ? given : CONF_FILE_DEFAULT;
-        if (given == NULL && try_socket(doctor->socket, &pid) == 0 &&
+        doctor->file = given != nullptr ? given : CONF_FILE_DEFAULT;
+        if (given == nullptr && try_socket(doctor->socket, &pid) == 0 &&
             doctor_find_file(doctor, pid, doctor->daemon_file, sizeof(doctor->daemon_file)))
             doctor->file = doctor->daemon_file;
         doctor->source = doctor->file;
     }
-    doctor->has_conf = reader_read(doctor->file, NULL, &doctor->conf, &doctor->conf_error) == 0;
+    doctor->has_conf = reader_read(doctor->file, nullptr, &doctor->conf, &doctor->conf_error) == 0;
     if (doctor->has_conf && environment)
         locate_adapt_conf(&doctor->conf);
 }
@@ -196,8 +196,8 @@ bool doctor_find_configuration(const struct invocation *invocation,
     if (conf_environment_is_used())
         return false;
     (void)snprintf(path, DOCTOR_FILE_BYTES, "%s",
-                   invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT);
-    if (invocation->config == NULL && try_socket(invocation->socket, &pid) == 0)
+                   invocation->config != nullptr ? invocation->config : CONF_FILE_DEFAULT);
+    if (invocation->config == nullptr && try_socket(invocation->socket, &pid) == 0)
         (void)doctor_find_file(&doctor, pid, path, DOCTOR_FILE_BYTES);
     return true;
 }
@@ -210,9 +210,9 @@ static void fetch_status(struct doctor *doctor)
 
     doctor->socket_error = try_socket(doctor->socket, &pid);
     struct snapshot *status =
-        doctor->socket_error == 0 ? snapshot_fetch(doctor->socket, &error) : NULL;
+        doctor->socket_error == 0 ? snapshot_fetch(doctor->socket, &error) : nullptr;
 
-    if (status == NULL)
+    if (status == nullptr)
         return;
     snapshot_check_files(status);
     snapshot_free(doctor->status);
@@ -257,7 +257,7 @@ static void gather_facts(struct doctor *doctor, const struct invocation *invocat
         fetch_status(doctor);
 }
 
-/* Returns why a check cannot run, or NULL. */
+/* Returns why a check cannot run, or nullptr. */
 static const char *why_skipped(const struct doctor *doctor, unsigned needs)
 {
     if ((needs & (NEEDS_DAEMON | USES_STATUS)) != 0 && doctor_is_locked_out(doctor))
@@ -274,7 +274,7 @@ static const char *why_skipped(const struct doctor *doctor, unsigned needs)
         return "needs to know which node this host is";
     if ((needs & NEEDS_HOLDER) != 0 && doctor_is_witness(doctor))
         return "this node is a witness and never holds a VIP";
-    return NULL;
+    return nullptr;
 }
 
 static void run_checks(const struct doctor *doctor, struct doctor_line lines[static CHECK_COUNT])
@@ -286,7 +286,7 @@ static void run_checks(const struct doctor *doctor, struct doctor_line lines[sta
                               doctor->status->is_known &&
                               doctor->problems.status != STATUS_CRITICAL;
         doctor_say_problems(doctor, checks[i].name, &lines[i]);
-        if (reason == NULL)
+        if (reason == nullptr)
             checks[i].run(doctor, &lines[i]);
         else
             doctor_say(&lines[i], DOCTOR_SKIP, "%s", reason);
@@ -411,9 +411,9 @@ int doctor_command(const struct invocation *invocation)
 {
     struct doctor *doctor = calloc(1, sizeof(*doctor));
     struct doctor_line *lines = calloc(CHECK_COUNT, sizeof(*lines));
-    struct snapshot *status = snapshot_parse(NULL);
+    struct snapshot *status = snapshot_parse(nullptr);
 
-    if (doctor == NULL || lines == NULL || status == NULL || sodium_init() < 0) {
+    if (doctor == nullptr || lines == nullptr || status == nullptr || sodium_init() < 0) {
         cli_error(invocation->streams.err, "out of memory");
         free(doctor);
         free(lines);
@@ -458,7 +458,7 @@ bool doctor_accept_programs(const struct conf *conf, struct snapshot *status, FI
     struct doctor *doctor = calloc(1, sizeof(*doctor));
     struct doctor_line line = {0};
 
-    if (doctor == NULL)
+    if (doctor == nullptr)
         return CLI_FAIL(false, err, "out of memory");
     doctor->root = "";
     doctor->file = CONF_FILE_DEFAULT;

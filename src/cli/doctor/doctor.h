@@ -87,7 +87,7 @@ struct doctor_wrong_port {
 /* A neighbour that the kernel routes through an interface outside its network, such as a VPN. */
 struct doctor_detour {
     struct conf_address to;
-    const struct kernel_link *expected; /* NULL: there is no detour */
+    const struct kernel_link *expected; /* nullptr: there is no detour */
     const struct kernel_link *actual;
 };
 
@@ -111,7 +111,7 @@ struct doctor_scan {
 struct doctor {
     const char *root;                    /* "" except in tests */
     const char *source;                  /* the configuration's origin, for messages */
-    const char *file;                    /* path of the configuration, NULL: the environment */
+    const char *file;                    /* path of the configuration, nullptr: the environment */
     char daemon_file[CONF_PATH_MAX + 1]; /* the running daemon's file */
     const char *socket;
     /* Doctor does not run as root, so its own access and limits say nothing about the daemon's. */
@@ -132,9 +132,9 @@ struct doctor {
 };
 
 /* A host that could not be read has no array of addresses. */
-#define EACH_HOST_ADDRESS(address, of)                                                     \
-    for (const struct kernel_address *(address) = (of)->host.addresses;                    \
-         (address) != NULL && (address) < (of)->host.addresses + (of)->host.address_count; \
+#define EACH_HOST_ADDRESS(address, of)                                                        \
+    for (const struct kernel_address *(address) = (of)->host.addresses;                       \
+         (address) != nullptr && (address) < (of)->host.addresses + (of)->host.address_count; \
          (address)++)
 #define EACH_CONF_VIP(vip, of) \
     SNAPSHOT_EACH (struct conf_vip, vip, (of)->conf.vips, (of)->conf.vip_count)
@@ -214,7 +214,7 @@ long doctor_find_process(const struct doctor *doctor, const char *name);
 long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char name[static 16]);
 /* Returns the process's descriptor number for the socket, or -1. */
 int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long inode);
-/* Returns the name of a running VIP daemon other than vipgossipd, or NULL. The pid is 0 if a
+/* Returns the name of a running VIP daemon other than vipgossipd, or nullptr. The pid is 0 if a
  * container sees only the daemon's VRRP socket; that daemon is assumed to be keepalived. */
 const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid);
 
@@ -232,7 +232,7 @@ bool doctor_checker_user(const struct doctor *doctor, struct passwd *ret);
  * R_OK, W_OK or X_OK. */
 bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit);
 /* Describes in `why` the directory or unit setting that hides `path` from the daemon, and returns
- * `why`. Returns NULL if the path is visible. */
+ * `why`. Returns nullptr if the path is visible. */
 #define DOCTOR_WHY_MAX 160
 const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
                               char why[static DOCTOR_WHY_MAX]);
@@ -252,7 +252,7 @@ bool doctor_say_commands(const struct doctor *doctor, struct doctor_line *line);
 
 /* --- keepalived, doctor_keepalived.c --- */
 
-/* Returns a VIP's address that a file of keepalived contains, or NULL. */
+/* Returns a VIP's address that a file of keepalived contains, or nullptr. */
 const struct conf_address *doctor_find_keepalived_file(const struct doctor *doctor,
                                                        char ret_path[static DOCTOR_PATH_MAX]);
 /* Returns whether keepalived is configured with a VIP here, and `vipgossip migrate` can replace it.
@@ -269,7 +269,7 @@ bool doctor_say_boot_wait(const struct doctor *doctor, struct doctor_line *line)
 /* --- detecting proxy ARP, doctor_conflict.c --- */
 
 /* If a foreign host uses a VIP, chooses unused addresses in its network to probe, and returns the
- * VIP's IPv4 address. Otherwise returns NULL. */
+ * VIP's IPv4 address. Otherwise returns nullptr. */
 const struct conf_address *doctor_proxy_choose(struct doctor *doctor);
 void doctor_proxy_note(struct doctor_scan *scan, const struct conf_address *address,
                        const uint8_t mac[static KERNEL_MAC_BYTES]);
@@ -299,11 +299,11 @@ bool doctor_has_family(const struct doctor *doctor, uint8_t family);
 /* Returns whether the interface has an IPv4 address that is not a VIP. If not, a VIP gets scope
  * host. */
 bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface);
-/* Returns the interface of this host that has the MAC address, or NULL. */
+/* Returns the interface of this host that has the MAC address, or nullptr. */
 const char *doctor_find_mac(const struct doctor *doctor, const uint8_t *mac);
 /* Returns whether this VIP address may be the host's own, in which case it must not be removed. */
 bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address);
-/* Returns the VIP that has the address, or NULL. */
+/* Returns the VIP that has the address, or nullptr. */
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);
 /* Returns whether this VIP address is on an interface other than the VIP's, such that the host does
@@ -327,7 +327,8 @@ const char *doctor_plural(unsigned count);
 void doctor_scan_network(struct doctor *doctor);
 
 /* Sends an ARP request through the packet socket `fd`, and returns whether it could. A request for
- * another host is sent only if this host has an address in the same network. `link` may be NULL. */
+ * another host is sent only if this host has an address in the same network. `link` may be nullptr.
+ */
 bool doctor_arp_send(const struct doctor *doctor, int fd, const struct kernel_link *link,
                      struct sender_probe probe);
 /* Adds to scan.answers the hosts that have a VIP, but did not reply because port security dropped

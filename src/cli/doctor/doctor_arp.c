@@ -19,12 +19,12 @@ bool doctor_arp_send(const struct doctor *doctor, int fd, const struct kernel_li
 {
     struct frame frame;
 
-    if (link == NULL || !link->ethernet || !link->up || fd < 0)
+    if (link == nullptr || !link->ethernet || !link->up || fd < 0)
         return false;
     const struct sender sender = sender_of_link(&doctor->conf, &doctor->host, link);
 
     if (probe.purpose == SENDER_FOR_HOST &&
-        sender_choose(&sender, probe.purpose, probe.target) == NULL)
+        sender_choose(&sender, probe.purpose, probe.target) == nullptr)
         return false;
     (void)packet_send(fd, link->ifindex, &frame, sender_build(&sender, probe, &frame));
     return true;
@@ -37,7 +37,8 @@ struct exchange {
     struct frame_binding reply;
 };
 
-/* Sends an ordinary request to `to`, or to all hosts if that is NULL, and waits for the reply. */
+/* Sends an ordinary request to `to`, or to all hosts if that is nullptr, and waits for the reply.
+ */
 static bool is_answered(struct exchange *exchange, const struct conf_address *address,
                         const uint8_t *to)
 {
@@ -55,7 +56,7 @@ static bool is_answered(struct exchange *exchange, const struct conf_address *ad
 
         if (length > 0 && frame_parse(bytes, (size_t)length, &exchange->reply) &&
             conf_address_equal(&exchange->reply.address, address) &&
-            (to == NULL || memcmp(exchange->reply.mac, to, FRAME_MAC_BYTES) == 0))
+            (to == nullptr || memcmp(exchange->reply.mac, to, FRAME_MAC_BYTES) == 0))
             return true;
     }
     return false;
@@ -71,7 +72,7 @@ static bool find_owner(const struct doctor *doctor, int fd, const struct conf_ad
     struct exchange exchange = {
         .doctor = doctor, .fd = fd, .link = host_find_link_named(&doctor->host, name)};
 
-    if (unused.count == 0 || !is_answered(&exchange, address, NULL))
+    if (unused.count == 0 || !is_answered(&exchange, address, nullptr))
         return false;
     memcpy(ret_mac, exchange.reply.mac, FRAME_MAC_BYTES);
     return is_answered(&exchange, address, ret_mac) &&

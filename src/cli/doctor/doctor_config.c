@@ -63,7 +63,7 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "%s is valid: cluster %s, %u node%s, %u VIP%s", doctor->source,
                    conf->cluster, (unsigned)conf->node_count, doctor_plural(conf->node_count),
                    (unsigned)conf->vip_count, doctor_plural(conf->vip_count));
-        check_unit_can_read(doctor, doctor->file != NULL ? doctor->file : "", line);
+        check_unit_can_read(doctor, doctor->file != nullptr ? doctor->file : "", line);
         conf_notes_no_retry(conf, say_no_retry, line);
         return;
     }
@@ -77,16 +77,16 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
         doctor_remedy_sudo(doctor, line);
         return;
     }
-    if (launch_obstacle() != NULL) {
+    if (launch_obstacle() != nullptr) {
         doctor_say(line, DOCTOR_FAIL, "%s", launch_obstacle());
         doctor_remedy(line, "Upgrade this host; the configuration has not been read");
         return;
     }
     doctor_say(line, DOCTOR_FAIL, "%s", doctor->conf_error.text);
-    if (doctor->file != NULL && access(doctor->file, F_OK) < 0 && errno == ENOENT)
+    if (doctor->file != nullptr && access(doctor->file, F_OK) < 0 && errno == ENOENT)
         doctor_remedy(line, "Create the file (see vipgossip.conf(5)), or pass its path with %s",
                       doctor_quote(doctor, RUN_TOOL("doctor", .file = "FILE")).text);
-    else if (doctor->file != NULL)
+    else if (doctor->file != nullptr)
         doctor_remedy(line, "Correct the file, then validate it with %s",
                       doctor_quote(doctor, RUN_DAEMON("-t", .file = doctor->file)).text);
     else
@@ -94,7 +94,7 @@ void doctor_configuration(const struct doctor *doctor, struct doctor_line *line)
                       doctor_quote(doctor, RUN_DAEMON("-t")).text);
 }
 
-/* Returns a file with a secret that this user may not read, or NULL. */
+/* Returns a file with a secret that this user may not read, or nullptr. */
 static const char *find_unreadable_secret(const struct doctor *doctor)
 {
     const struct conf *conf = &doctor->conf;
@@ -103,7 +103,7 @@ static const char *find_unreadable_secret(const struct doctor *doctor)
         return conf->key_file;
     if (doctor_needs_root_for(doctor, conf->node_key_file))
         return conf->node_key_file;
-    return doctor_needs_root_for(doctor, conf->webhook_file) ? conf->webhook_file : NULL;
+    return doctor_needs_root_for(doctor, conf->webhook_file) ? conf->webhook_file : nullptr;
 }
 
 /* The error may concern the cluster key, the node key or the webhook's file. */
@@ -126,7 +126,7 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
     struct conf_keys keys;
     struct conf_error error = {0};
 
-    if (unreadable != NULL) {
+    if (unreadable != nullptr) {
         doctor_say(line, DOCTOR_SKIP, "no permission to read %s", unreadable);
         doctor_remedy_sudo(doctor, line);
         return;
@@ -184,7 +184,7 @@ static void say_unknown_node(const struct doctor *doctor, struct doctor_line *li
  * do not count, because an isolated node may have claimed them. */
 static const struct kernel_link *find_interface_without_ipv4(const struct doctor *doctor)
 {
-    const struct kernel_link *home = NULL;
+    const struct kernel_link *home = nullptr;
 
     for (size_t i = 0; i < doctor->host.link_count; i++) {
         const struct kernel_link *link = &doctor->host.links[i];
@@ -192,8 +192,8 @@ static const struct kernel_link *find_interface_without_ipv4(const struct doctor
         if (!link->ethernet || !link->up || link->master != 0 ||
             doctor_has_own_ipv4(doctor, link->name))
             continue;
-        if (home != NULL)
-            return NULL;
+        if (home != nullptr)
+            return nullptr;
         home = link;
     }
     return home;
@@ -216,7 +216,7 @@ static unsigned common_prefix(const struct doctor *doctor)
 /* Reports that this node has no address, unless a running daemon already does so. */
 static void say_no_address(const struct doctor *doctor, struct doctor_line *line)
 {
-    if (doctor->status->waits_for != NULL) {
+    if (doctor->status->waits_for != nullptr) {
         doctor_say(line, DOCTOR_SKIP, "this node has no usable address yet");
         return;
     }
@@ -266,7 +266,7 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
     doctor_say(line, DOCTOR_FAIL, "this is node %s, but its address %s is missing from this host",
                node->name, list);
     const struct kernel_link *home = find_interface_without_ipv4(doctor);
-    if (home != NULL && node->addresses[0].family == AF_INET)
+    if (home != nullptr && node->addresses[0].family == AF_INET)
         doctor_remedy(line,
                       "Run 'ip address add %s/%u dev %s' (check the prefix length), or correct the "
                       "address of node \"%s\"",
@@ -326,7 +326,7 @@ void doctor_state_dir(const struct doctor *doctor, struct doctor_line *line)
             line,
             "Free some space; run 'du -xah $(stat -c %%m %s) | sort -h | tail' to find large files",
             path);
-    } else if (doctor->status->drain.error != NULL) {
+    } else if (doctor->status->drain.error != nullptr) {
         doctor_say(line, DOCTOR_FAIL, "vipgossipd could not store the drain state in %s: %s", path,
                    doctor->status->drain.error);
         doctor_remedy(line, "Correct the cause, then repeat %s or %s",

@@ -40,9 +40,9 @@ static bool advise_leftover(const struct doctor *doctor, const struct conf_addre
                             const char *host, struct doctor_line *line)
 {
     const struct conf_vip *vip = doctor_find_vip(doctor, address);
-    const char *holder = vip != NULL ? snapshot_vip(doctor->status, vip->name)->holder : NULL;
+    const char *holder = vip != nullptr ? snapshot_vip(doctor->status, vip->name)->holder : nullptr;
 
-    if (holder == NULL || snapshot_is_migrating(doctor->status, NULL))
+    if (holder == nullptr || snapshot_is_migrating(doctor->status, nullptr))
         return false;
     doctor_remedy(line,
                   "vipgossip already serves the VIP on %s, so %s on %s; if keepalived has other "
@@ -70,7 +70,7 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                         struct doctor_line *line)
 {
     const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
-    const char *interface = link != NULL ? link->name : "?";
+    const char *interface = link != nullptr ? link->name : "?";
     const char *text = CONF_ADDRESS_STRING(&address->address);
     const struct advice_text deletion = advice_delete_address(&address->address, interface);
     char origin[DOCTOR_PATH_MAX];
@@ -79,13 +79,13 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     /* Deleting the source address of a route deletes that route too. */
     const bool is_own = doctor_is_own_address(doctor, address) || address->is_route_source;
 
-    if (daemon != NULL && doctor_can_migrate(doctor, daemon) &&
+    if (daemon != nullptr && doctor_can_migrate(doctor, daemon) &&
         doctor_has_keepalived_setup(doctor)) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by keepalived (pid %ld)", text,
                    interface, pid);
         if (!advise_leftover(doctor, &address->address, ADVICE_HERE, line))
             doctor_remedy_migrate(doctor, line);
-    } else if (link != NULL && link->isolated && address->address.family == AF_INET &&
+    } else if (link != nullptr && link->isolated && address->address.family == AF_INET &&
                (link->ifindex == KERNEL_LOOPBACK || strcmp(link->name, "kube-ipvs0") == 0)) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s is on %s, so this host answers ARP for it even as a standby", text,
@@ -95,14 +95,14 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                       "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or '%s' if "
                       "the address is not needed there",
                       deletion.text);
-    } else if (is_own && daemon == NULL) {
+    } else if (is_own && daemon == nullptr) {
         doctor_say(line, DOCTOR_FAIL,
                    "%s is a VIP, but appears to be this host's own address on %s", text, interface);
         doctor_remedy(line,
                       "Give the VIP an unused address in %s on every node, then %s; remove the "
                       "address only if the host does not need it",
                       advice_configuration(doctor->status), doctor_advise_restart(doctor).text);
-    } else if (daemon != NULL) {
+    } else if (daemon != nullptr) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (%s)", text, interface,
                    daemon, describe_pid(pid).text);
         doctor_remedy(line,
@@ -150,9 +150,9 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
     const bool has_mark = kernel_release_has_mark(release);
     EACH_HOST_ADDRESS (address, doctor) {
         const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
-        const char *interface = link != NULL ? link->name : "?";
+        const char *interface = link != nullptr ? link->name : "?";
 
-        if (doctor_find_vip(doctor, &address->address) == NULL)
+        if (doctor_find_vip(doctor, &address->address) == nullptr)
             continue;
         if (doctor_is_silent_copy(doctor, address))
             doctor_say(line, DOCTOR_OK,
@@ -173,9 +173,9 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
     long pid;
     const char *daemon = doctor_find_other_daemon(doctor, &pid);
     const struct conf_address *address = doctor_find_keepalived_file(doctor, path);
-    const bool mentions = address != NULL;
+    const bool mentions = address != nullptr;
 
-    if (mentions && daemon != NULL) {
+    if (mentions && daemon != nullptr) {
         doctor_say(line, DOCTOR_FAIL, "%s is running (%s), and %s contains the VIP %s", daemon,
                    describe_pid(pid).text, path, CONF_ADDRESS_STRING(address));
         if (strcmp(daemon, "keepalived") == 0 &&
@@ -199,10 +199,10 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
                    path, CONF_ADDRESS_STRING(address));
         doctor_remedy(line, "To keep it from starting at boot, %s",
                       doctor_advise_disable(doctor, "keepalived").text);
-    } else if (daemon != NULL && pid == 0) {
+    } else if (daemon != nullptr && pid == 0) {
         doctor_say(line, DOCTOR_OK,
                    "keepalived or another VRRP daemon is running outside this container");
-    } else if (daemon != NULL) {
+    } else if (daemon != nullptr) {
         doctor_say(line, DOCTOR_OK,
                    "%s is running (pid %ld), but does not appear to manage a VIP of this cluster",
                    daemon, pid);
@@ -220,12 +220,12 @@ static bool is_configured(const void *arg, const struct conf_address *address)
            conf_has_node_address(&doctor->conf, address);
 }
 
-/* Returns the MAC address of the foreign host that uses the VIP, or NULL. */
+/* Returns the MAC address of the foreign host that uses the VIP, or nullptr. */
 static const char *foreign_mac(const struct doctor *doctor, const struct conf_vip *vip)
 {
     const struct snapshot_conflict *conflict = &snapshot_vip(doctor->status, vip->name)->conflict;
 
-    return conflict->is_known && conflict->node == NULL ? conflict->mac : NULL;
+    return conflict->is_known && conflict->node == nullptr ? conflict->mac : nullptr;
 }
 
 struct proxy_samples doctor_proxy_samples(const struct doctor *doctor,
@@ -236,7 +236,7 @@ struct proxy_samples doctor_proxy_samples(const struct doctor *doctor,
     struct proxy_samples ret = {0};
 
     /* A host with several VIPs in a row must not be taken for a proxy. */
-    if (route != NULL)
+    if (route != nullptr)
         proxy_add_distant(&ret, (struct proxy_network){route, is_configured, doctor}, vip, 16);
     return ret;
 }
@@ -245,13 +245,13 @@ const struct conf_address *doctor_proxy_choose(struct doctor *doctor)
 {
     EACH_CONF_VIP (vip, doctor) {
         EACH_VIP_ADDRESS (address, doctor, vip) {
-            if (address->family != AF_INET || foreign_mac(doctor, vip) == NULL)
+            if (address->family != AF_INET || foreign_mac(doctor, vip) == nullptr)
                 continue;
             doctor->scan.unused = doctor_proxy_samples(doctor, address);
             return address;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void doctor_proxy_note(struct doctor_scan *scan, const struct conf_address *address,
@@ -279,7 +279,7 @@ static bool judge_proxy_arp(const struct doctor *doctor, struct doctor_line *lin
     EACH_CONF_VIP (vip, doctor) {
         const char *mac = foreign_mac(doctor, vip);
 
-        if (mac == NULL || !is_proxy(&doctor->scan, mac))
+        if (mac == nullptr || !is_proxy(&doctor->scan, mac))
             continue;
         doctor_say(line, DOCTOR_FAIL,
                    "%s answers for VIP %s and for unused addresses, so it has proxy ARP enabled",
@@ -293,7 +293,7 @@ static bool judge_proxy_arp(const struct doctor *doctor, struct doctor_line *lin
     return false;
 }
 
-/* Returns the node that has this MAC address, or NULL. */
+/* Returns the node that has this MAC address, or nullptr. */
 static const char *node_of_mac(const struct doctor *doctor, const uint8_t *mac)
 {
     const struct conf *conf = &doctor->conf;
@@ -305,7 +305,7 @@ static const char *node_of_mac(const struct doctor *doctor, const uint8_t *mac)
             if (host_find_neighbour(&conf->nodes[i].addresses[j], found, &failed) &&
                 memcmp(found, mac, sizeof(found)) == 0)
                 return conf->nodes[i].name;
-    return NULL;
+    return nullptr;
 }
 
 /* Returns whether this host answers for the address, whoever added it. */
@@ -331,9 +331,9 @@ static struct advice_text describe_mac(const struct doctor *doctor, const uint8_
     const char *node = node_of_mac(doctor, mac);
     const char *text = CONF_MAC_STRING(mac);
 
-    if (interface != NULL)
+    if (interface != nullptr)
         return advice_format("%s of this host (%s)", interface, text);
-    if (node != NULL)
+    if (node != nullptr)
         return advice_format("%s (%s)", node, text);
     if (is_virtual_mac(mac))
         return advice_format("%s (VRRP or CARP router %u)", text,
@@ -347,18 +347,19 @@ static struct advice_text describe_mac(const struct doctor *doctor, const uint8_
 static bool only_nodes_replied(const struct doctor *doctor, const struct conf_address *address)
 {
     const struct conf_vip *vip = doctor_find_vip(doctor, address);
-    const struct snapshot_vip *seen = snapshot_vip(doctor->status, vip != NULL ? vip->name : NULL);
+    const struct snapshot_vip *seen =
+        snapshot_vip(doctor->status, vip != nullptr ? vip->name : nullptr);
 
-    return seen->is_known && !seen->conflict.is_known && seen->answered_by == NULL;
+    return seen->is_known && !seen->conflict.is_known && seen->answered_by == nullptr;
 }
 
-/* Finds the first two replies for an address; a missing one is NULL. */
+/* Finds the first two replies for an address; a missing one is nullptr. */
 static void find_answers(const struct doctor_scan *scan, uint16_t address,
                          const struct doctor_answer *ret[static 2])
 {
     unsigned count = 0;
 
-    ret[0] = ret[1] = NULL;
+    ret[0] = ret[1] = nullptr;
     for (unsigned i = 0; i < scan->answer_count && count < 2; i++)
         if (scan->answers[i].address == address)
             ret[count++] = &scan->answers[i];
@@ -375,7 +376,7 @@ static bool is_mac_of_vip(const struct doctor *doctor, const struct conf_address
 {
     const struct conf_vip *vip = doctor_find_vip(doctor, address);
 
-    return vip != NULL && vip->has_mac && memcmp(vip->mac, mac, sizeof(vip->mac)) == 0;
+    return vip != nullptr && vip->has_mac && memcmp(vip->mac, mac, sizeof(vip->mac)) == 0;
 }
 
 static void judge_answers(const struct doctor *doctor, uint16_t address, struct doctor_line *line)
@@ -385,23 +386,23 @@ static void judge_answers(const struct doctor *doctor, uint16_t address, struct 
     const char *text = CONF_ADDRESS_STRING(probed);
 
     find_answers(&doctor->scan, address, answers);
-    if (answers[0] == NULL)
+    if (answers[0] == nullptr)
         return;
     const struct advice_text one = describe_mac(doctor, answers[0]->mac);
-    const bool is_shared = answers[1] != NULL || host_answers_for(doctor, probed);
+    const bool is_shared = answers[1] != nullptr || host_answers_for(doctor, probed);
 
     if (is_shared && only_nodes_replied(doctor, probed)) {
         doctor_say(line, DOCTOR_OK, "only nodes answer for %s", text);
     } else if (is_shared) {
         doctor_say(line, DOCTOR_FAIL, "%s is in use on both %s and %s", text,
-                   answers[1] != NULL ? describe_mac(doctor, answers[1]->mac).text : "this host",
+                   answers[1] != nullptr ? describe_mac(doctor, answers[1]->mac).text : "this host",
                    one.text);
         doctor_remedy(line, ADVICE_COMPARE_MAC);
     } else if (is_mac_of_vip(doctor, probed, answers[0]->mac)) {
         doctor_say(line, DOCTOR_OK, "%s replies from its virtual MAC address", text);
-    } else if (node_of_mac(doctor, answers[0]->mac) == NULL) {
+    } else if (node_of_mac(doctor, answers[0]->mac) == nullptr) {
         doctor_say(line, DOCTOR_WARN, "%s is in use on %s", text, one.text);
-        if (snapshot_is_migrating(doctor->status, NULL))
+        if (snapshot_is_migrating(doctor->status, nullptr))
             doctor_remedy_migrate(doctor, line);
         else
             doctor_remedy(line, ADVICE_COMPARE_MAC);
@@ -436,7 +437,7 @@ static void judge_vrrp_router(const struct doctor *doctor, const struct vrrp_adv
     for (unsigned i = 0; i < speaker->address_count; i++) {
         const struct conf_vip *vip = doctor_find_vip(doctor, &speaker->addresses[i]);
 
-        if (vip == NULL)
+        if (vip == nullptr)
             continue;
         doctor_say(line, DOCTOR_FAIL,
                    "%s advertises %s (VIP %s) by VRRP, with router id %u and priority %u", from,

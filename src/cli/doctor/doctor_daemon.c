@@ -119,7 +119,7 @@ static const char *check_of(const char *code)
 
     (void)snprintf(spaced, sizeof(spaced), " %s ", code);
     for (size_t i = 0; i < ARRAY_SIZE(topics); i++)
-        if (strstr(topics[i].codes, spaced) != NULL)
+        if (strstr(topics[i].codes, spaced) != nullptr)
             return topics[i].check;
     return "daemon";
 }

@@ -74,7 +74,7 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
     struct doctor_span *span = &line->findings[line->finding_count - 1].remedy;
     const char *same = strcasestr(line->remedy, text); /* do not repeat a remedy */
 
-    if (same != NULL) {
+    if (same != nullptr) {
         span->start = (size_t)(same - line->remedy);
         span->end = span->start + strlen(text);
         return;
@@ -91,10 +91,10 @@ void doctor_guess_deployment(struct doctor *doctor)
     ret->lacks_units = installed_lacks_units(doctor->root);
     ret->socket = doctor->socket;
     ret->config_file = doctor->file;
-    ret->environment = doctor->file == NULL;
+    ret->environment = doctor->file == nullptr;
     /* An image without our entrypoint may not set `container`. */
     ret->container = !doctor_has_systemd(doctor) &&
-                     (ret->environment || getenv("container") != NULL || getpid() == 1 ||
+                     (ret->environment || getenv("container") != nullptr || getpid() == 1 ||
                       doctor_find_process(doctor, "vipgossipd") == 1);
 }
 
@@ -115,7 +115,7 @@ struct advice_text doctor_advise_start(const struct doctor *doctor)
 {
     if (doctor->status->container || !doctor->status->lacks_units)
         return advice_start(doctor->status, ADVICE_HERE);
-    return advice_format("run %s", doctor_quote(doctor, RUN_DAEMON(NULL)).text);
+    return advice_format("run %s", doctor_quote(doctor, RUN_DAEMON(nullptr)).text);
 }
 
 struct advice_text doctor_advise_restart(const struct doctor *doctor)
@@ -132,7 +132,7 @@ void doctor_remedy_migrate(const struct doctor *doctor, struct doctor_line *line
 {
     const struct advice_text steps = advice_migrate(doctor->status);
 
-    if (snapshot_is_migrating(doctor->status, NULL))
+    if (snapshot_is_migrating(doctor->status, nullptr))
         doctor_remedy(line, "Continue the migration: %s", steps.text);
     else
         doctor_remedy(line, "To replace keepalived, %s", steps.text);

@@ -40,14 +40,14 @@ static bool read_from(json_t *rules, const char *const arguments[], const char *
                       output_reader *reader)
 {
     const struct output output = output_open(arguments);
-    const bool is_read = output.stream != NULL && reader(rules, program, output.stream);
+    const bool is_read = output.stream != nullptr && reader(rules, program, output.stream);
 
     return output_close(output) && is_read;
 }
 
 static bool read_json(json_t *rules, const char *program, FILE *output)
 {
-    json_t *json = json_loadf(output, 0, NULL);
+    json_t *json = json_loadf(output, 0, nullptr);
     const bool is_read = json_array_extend(rules, json_object_get(json, "nftables")) == 0;
 
     (void)program;
@@ -67,13 +67,13 @@ static bool read_tables(json_t *rules, const char *program, FILE *output)
     char line[320], family[16], name[256], end;
     bool is_read = true;
 
-    while (fgets(line, sizeof(line), output) != NULL)
+    while (fgets(line, sizeof(line), output) != nullptr)
         if (sscanf(line, "table %15[a-z6] %255[A-Za-z0-9_./-]%c", family, name, &end) != 3 ||
             end != '\n')
             is_read = false;
         else if (!is_own_table(name))
             is_read &= read_from(
-                rules, (const char *[]){program, "--json", "list", "table", family, name, NULL},
+                rules, (const char *[]){program, "--json", "list", "table", family, name, nullptr},
                 program, read_json);
     return is_read;
 }
@@ -81,9 +81,9 @@ static bool read_tables(json_t *rules, const char *program, FILE *output)
 /* Debian 12's nft (1.0.6) breaks off its JSON at a table that a process owns, as the daemon's. */
 static bool read_nft(json_t *rules)
 {
-    return read_from(rules, (const char *[]){"nft", "--json", "list", "ruleset", NULL}, "nft",
+    return read_from(rules, (const char *[]){"nft", "--json", "list", "ruleset", nullptr}, "nft",
                      read_json) ||
-           read_from(rules, (const char *[]){"nft", "list", "tables", NULL}, "nft", read_tables);
+           read_from(rules, (const char *[]){"nft", "list", "tables", nullptr}, "nft", read_tables);
 }
 
 static bool read_saved(json_t *rules, const char *program, FILE *output)
@@ -97,10 +97,10 @@ static bool read_iptables(json_t *rules, const char *program)
     char name[32];
 
     (void)snprintf(name, sizeof(name), "%s-save", program);
-    return read_from(rules, (const char *[]){name, NULL}, program, read_saved);
+    return read_from(rules, (const char *[]){name, nullptr}, program, read_saved);
 }
 
-/* Returns whether a rule in `table` (NULL: any table) has an opaque iptables statement. */
+/* Returns whether a rule in `table` (nullptr: any table) has an opaque iptables statement. */
 static bool has_opaque_rule(const struct firewall *firewall, const char *table)
 {
     for (size_t i = 0; i < json_array_size(firewall->rules); i++) {
@@ -108,10 +108,10 @@ static bool has_opaque_rule(const struct firewall *firewall, const char *table)
         const json_t *statements = json_object_get(rule, "expr");
 
         if (!json_field_is(rule, "family", firewall->family->nft) ||
-            (table != NULL && !json_field_is(rule, "table", table)))
+            (table != nullptr && !json_field_is(rule, "table", table)))
             continue;
         for (size_t j = 0; j < json_array_size(statements); j++)
-            if (json_object_get(json_array_get(statements, j), "xt") != NULL)
+            if (json_object_get(json_array_get(statements, j), "xt") != nullptr)
                 return true;
     }
     return false;
@@ -124,9 +124,9 @@ static void read_firewall(struct firewall *firewall)
 
     if (!read_nft(firewall->rules))
         firewall->unread = "nft";
-    firewall->has_opaque_rule = has_opaque_rule(firewall, NULL);
-    if ((firewall->unread != NULL || firewall->has_opaque_rule) &&
-        !read_iptables(firewall->rules, family->iptables) && firewall->unread == NULL)
+    firewall->has_opaque_rule = has_opaque_rule(firewall, nullptr);
+    if ((firewall->unread != nullptr || firewall->has_opaque_rule) &&
+        !read_iptables(firewall->rules, family->iptables) && firewall->unread == nullptr)
         firewall->unread = family->iptables;
     (void)doctor_read(firewall->doctor, tables, sizeof(tables), "%s", family->legacy_tables);
     if (tables[0] != '\0' && !read_iptables(firewall->rules, family->legacy))
@@ -140,7 +140,7 @@ static bool is_inbound(const json_t *chain)
 
 static bool is_iptables(const json_t *chain)
 {
-    return strstr(json_field_text_or(chain, "family", ""), "tables") != NULL;
+    return strstr(json_field_text_or(chain, "family", ""), "tables") != nullptr;
 }
 
 /* Returns whether the chain filters heartbeats. The daemon's own tables never drop them. A table
@@ -164,7 +164,7 @@ static const char *interface_of(const struct host *host, const struct conf_addre
 {
     const struct kernel_link *link = host_find_link(host, host_link_of(host, own));
 
-    return link != NULL ? link->name : NULL;
+    return link != nullptr ? link->name : nullptr;
 }
 
 /* Returns the worst outcome for heartbeats between this node and the others. If no peer is known
@@ -198,7 +198,7 @@ static void advise_opening(const json_t *chain, unsigned port, struct doctor_lin
     const char *table = json_field_text_or(chain, "table", "?");
     const char *name = json_field_text_or(chain, "name", "?");
 
-    if (strstr(table, "firewalld") != NULL)
+    if (strstr(table, "firewalld") != nullptr)
         doctor_remedy(
             line,
             "Run 'firewall-cmd --add-port=%u/udp && firewall-cmd --permanent --add-port=%u/udp'",
@@ -219,10 +219,10 @@ static void advise_opening(const json_t *chain, unsigned port, struct doctor_lin
  * pass once both nodes send to each other. */
 static void check_chain(struct firewall *firewall, const json_t *chain, struct doctor_line *line)
 {
-    const json_t *rule = NULL;
+    const json_t *rule = nullptr;
     const enum ruleset_fate fate = trace_heartbeats(firewall, chain, "new", &rule);
     const bool admits_replies = trace_heartbeats(firewall, chain, "established",
-                                                 &(const json_t *){NULL}) != RULESET_DROPPED;
+                                                 &(const json_t *){nullptr}) != RULESET_DROPPED;
     const unsigned port = firewall->doctor->conf.port;
     char culprit[32] = "the policy";
 
@@ -231,7 +231,7 @@ static void check_chain(struct firewall *firewall, const json_t *chain, struct d
         return;
     if (json_field_number(rule, "handle") >= 0)
         (void)snprintf(culprit, sizeof(culprit), "rule %d", (int)json_field_number(rule, "handle"));
-    else if (rule != NULL)
+    else if (rule != nullptr)
         (void)snprintf(culprit, sizeof(culprit), "a rule");
     doctor_say(
         line, admits_replies ? DOCTOR_WARN : DOCTOR_FAIL,
@@ -246,10 +246,10 @@ static void say_result(const struct firewall *firewall, struct doctor_line *line
 {
     const unsigned port = firewall->doctor->conf.port;
 
-    if (firewall->unread != NULL && geteuid() != 0) {
+    if (firewall->unread != nullptr && geteuid() != 0) {
         doctor_say(line, DOCTOR_SKIP, "only root can read the firewall rules");
         doctor_remedy_sudo(firewall->doctor, line);
-    } else if (firewall->unread != NULL) {
+    } else if (firewall->unread != nullptr) {
         doctor_say(line, DOCTOR_SKIP,
                    "cannot read the firewall rules: %s is missing here, or failed",
                    firewall->unread);

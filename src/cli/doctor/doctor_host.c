@@ -70,11 +70,11 @@ bool doctor_find_value(const char *text, const char *key, char *value, size_t si
 {
     bool is_set = false;
 
-    for (const char *line = text; line != NULL; line = strchr(line, '\n')) {
+    for (const char *line = text; line != nullptr; line = strchr(line, '\n')) {
         line += *line == '\n' ? 1 : 0;
         const char *found = unit_value_of(line, key);
 
-        if (found == NULL)
+        if (found == nullptr)
             continue;
         size_t length = strcspn(found, "\r\n");
 
@@ -107,7 +107,7 @@ bool doctor_file_mentions(const struct doctor *doctor, const char *path, const c
     const size_t length = strlen(word);
 
     (void)doctor_read(doctor, text, sizeof(text), "%s", path);
-    for (const char *at = strstr(text, word); at != NULL; at = strstr(at + 1, word))
+    for (const char *at = strstr(text, word); at != nullptr; at = strstr(at + 1, word))
         if ((at == text || !is_part_of_word(at[-1])) && !is_part_of_word(at[length]))
             return true;
     return false;
@@ -120,9 +120,9 @@ bool doctor_mentions(const struct doctor *doctor, const char *directory, const c
     const struct dirent *entry;
     bool mentions = false;
 
-    if (listing == NULL)
+    if (listing == nullptr)
         return false;
-    for (unsigned i = 0; i < FILES_MAX && !mentions && (entry = readdir(listing)) != NULL; i++) {
+    for (unsigned i = 0; i < FILES_MAX && !mentions && (entry = readdir(listing)) != nullptr; i++) {
         (void)snprintf(found, DOCTOR_PATH_MAX, "%s/%s", directory, entry->d_name);
         mentions = entry->d_name[0] != '.' && doctor_file_mentions(doctor, found, word);
     }
@@ -132,7 +132,7 @@ bool doctor_mentions(const struct doctor *doctor, const char *directory, const c
 
 bool doctor_needs_root_for(const struct doctor *doctor, const char *path)
 {
-    return doctor->lacks_root && path != NULL && access(path, R_OK) < 0 && errno == EACCES;
+    return doctor->lacks_root && path != nullptr && access(path, R_OK) < 0 && errno == EACCES;
 }
 
 /* The socket's path is in the configuration, so a user who cannot read that may not find the
@@ -165,14 +165,14 @@ const char *doctor_address_interface(const struct doctor *doctor, const struct c
         return "";
     if (vip->interface[0] != '\0') { /* may be an altname; /proc has the primary name */
         link = host_find_link_named(host, vip->interface);
-        return link != NULL ? link->name : vip->interface;
+        return link != nullptr ? link->name : vip->interface;
     }
     link = host_find_link(host,
                           local_find_interface(&addresses[index], host->routes, host->route_count));
-    if (link == NULL)
+    if (link == nullptr)
         link = host_find_link(host,
                               local_find_interface(&addresses[0], host->routes, host->route_count));
-    return link != NULL ? link->name : "";
+    return link != nullptr ? link->name : "";
 }
 
 const char *doctor_vip_interface(const struct doctor *doctor, const struct conf_vip *vip)
@@ -185,9 +185,9 @@ bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface)
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
 
     EACH_HOST_ADDRESS (address, doctor)
-        if (link != NULL && address->ifindex == link->ifindex &&
+        if (link != nullptr && address->ifindex == link->ifindex &&
             address->address.family == AF_INET && address->scope < RT_SCOPE_HOST &&
-            doctor_find_vip(doctor, &address->address) == NULL)
+            doctor_find_vip(doctor, &address->address) == nullptr)
             return true;
     return false;
 }
@@ -198,7 +198,7 @@ const char *doctor_find_mac(const struct doctor *doctor, const uint8_t *mac)
         if (doctor->host.links[i].ethernet &&
             memcmp(doctor->host.links[i].mac, mac, KERNEL_MAC_BYTES) == 0)
             return doctor->host.links[i].name;
-    return NULL;
+    return nullptr;
 }
 
 /* Heuristic: an address that a program added is either listed after the host's primary address, or
@@ -208,12 +208,13 @@ bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_addr
     const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
     const bool is_ipv4 = address->address.family == AF_INET;
 
-    if (doctor_find_vip(doctor, &address->address) == NULL || (link != NULL && link->isolated))
+    if (doctor_find_vip(doctor, &address->address) == nullptr ||
+        (link != nullptr && link->isolated))
         return false;
     EACH_HOST_ADDRESS (other, doctor)
         if (other->ifindex == address->ifindex &&
             other->address.family == address->address.family && other->scope == RT_SCOPE_UNIVERSE &&
-            doctor_find_vip(doctor, &other->address) == NULL &&
+            doctor_find_vip(doctor, &other->address) == nullptr &&
             (address->address.prefix == (is_ipv4 ? 32 : 128) || (is_ipv4 && other < address)))
             return false;
     return true;
@@ -264,7 +265,7 @@ bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
     const char *path = installed_find_unit(doctor->root);
 
     text[0] = '\0';
-    return path != NULL && doctor_read(doctor, text, size, "%s", path);
+    return path != nullptr && doctor_read(doctor, text, size, "%s", path);
 }
 
 bool doctor_has_systemd(const struct doctor *doctor)

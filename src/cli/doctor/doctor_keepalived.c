@@ -27,7 +27,7 @@ const struct conf_address *doctor_find_keepalived_file(const struct doctor *doct
     /* The search below would also find the VIP in a virtual_server section. That is no conflict,
      * because keepalived adds only the addresses of a vrrp_instance to the host. */
     if (doctor_keepalived_only_balances(doctor))
-        return NULL;
+        return nullptr;
     daemons_read_options(doctor->root, 0, &options);
     const char *directory = dirname(options.file);
 
@@ -39,12 +39,12 @@ const struct conf_address *doctor_find_keepalived_file(const struct doctor *doct
             doctor_mentions(doctor, "/etc/keepalived", CONF_ADDRESS_STRING(address), ret_path))
             return address;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool doctor_has_keepalived_setup(const struct doctor *doctor)
 {
     char path[DOCTOR_PATH_MAX];
 
-    return doctor_has_systemd(doctor) && doctor_find_keepalived_file(doctor, path) != NULL;
+    return doctor_has_systemd(doctor) && doctor_find_keepalived_file(doctor, path) != nullptr;
 }

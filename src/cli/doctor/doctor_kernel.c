@@ -32,7 +32,7 @@ static uint64_t read_capabilities(const struct doctor *doctor, const char *set)
 
     (void)doctor_read(doctor, text, sizeof(text), "/proc/self/status");
     const char *at = strstr(text, set);
-    return at == NULL ? 0 : (uint64_t)number_leading(at + strlen(set) + 1, 16);
+    return at == nullptr ? 0 : (uint64_t)number_leading(at + strlen(set) + 1, 16);
 }
 
 bool doctor_has_net_admin(const struct doctor *doctor)
@@ -46,7 +46,7 @@ static const char *missing_capabilities(uint64_t set)
         return "CAP_NET_ADMIN and CAP_NET_RAW";
     if ((set & BIT_ADMIN) == 0)
         return "CAP_NET_ADMIN";
-    return (set & BIT_RAW) == 0 ? "CAP_NET_RAW" : NULL;
+    return (set & BIT_RAW) == 0 ? "CAP_NET_RAW" : nullptr;
 }
 
 static bool unit_grants_capabilities(const struct doctor *doctor)
@@ -56,7 +56,7 @@ static bool unit_grants_capabilities(const struct doctor *doctor)
 
     return doctor_read_unit(doctor, unit, sizeof(unit)) &&
            doctor_find_value(unit, "AmbientCapabilities", value, sizeof(value)) &&
-           strstr(value, "CAP_NET_ADMIN") != NULL && strstr(value, "CAP_NET_RAW") != NULL;
+           strstr(value, "CAP_NET_ADMIN") != nullptr && strstr(value, "CAP_NET_RAW") != nullptr;
 }
 
 void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)
@@ -71,12 +71,12 @@ void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)
                    "vipgossipd is running, so it has CAP_NET_ADMIN and CAP_NET_RAW");
     } else if (bounds == 0) {
         doctor_say(line, DOCTOR_SKIP, "cannot read /proc/self/status");
-    } else if (missing_capabilities(bounds) != NULL) {
+    } else if (missing_capabilities(bounds) != nullptr) {
         doctor_say(line, DOCTOR_FAIL, "the capability bounding set lacks %s",
                    missing_capabilities(bounds));
         doctor_remedy(line, "Start the container with '--cap-add NET_ADMIN --cap-add NET_RAW' "
                             "(cap_add in a compose file)");
-    } else if (missing_capabilities(own) == NULL) {
+    } else if (missing_capabilities(own) == nullptr) {
         doctor_say(line, DOCTOR_OK, "CAP_NET_ADMIN and CAP_NET_RAW are available");
     } else if (unit_grants_capabilities(doctor)) {
         doctor_say(line, DOCTOR_OK, "vipgossipd.service grants CAP_NET_ADMIN and CAP_NET_RAW");
@@ -125,7 +125,7 @@ static unsigned long read_engine_limit(const struct doctor *doctor, const char *
     if (pid == 0 || !doctor_read(doctor, text, sizeof(text), "/proc/%ld/limits", pid))
         return 0;
     const char *found = strstr(text, key);
-    return found != NULL ? (unsigned long)number_leading(found + strlen(key), 10) : 0;
+    return found != nullptr ? (unsigned long)number_leading(found + strlen(key), 10) : 0;
 }
 
 static void check_file_limit(const struct doctor *doctor, struct doctor_line *line)
@@ -146,7 +146,7 @@ static bool is_in_user_namespace(const struct doctor *doctor)
     char map[DOCTOR_FILE_MAX];
 
     return doctor_read(doctor, map, sizeof(map), "/proc/self/uid_map") &&
-           strstr(map, " 4294967295") == NULL;
+           strstr(map, " 4294967295") == nullptr;
 }
 
 /* Advises raising the limit on locked memory. A container fails to start if it requests more than
@@ -237,7 +237,7 @@ void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
 
 static bool has_landlock(void)
 {
-    return syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION) > 0;
+    return syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION) > 0;
 }
 
 void doctor_kernel(const struct doctor *doctor, struct doctor_line *line)

@@ -37,13 +37,13 @@ static void say_no_interface(const struct doctor *doctor, const struct conf_vip 
                   advise_interface(doctor, "NAME").text);
 }
 
-/* Returns the bridge or bond that the interface is a port of, or NULL. */
+/* Returns the bridge or bond that the interface is a port of, or nullptr. */
 static const struct kernel_link *find_master(const struct host *host,
                                              const struct kernel_link *link)
 {
     const struct kernel_link *master = host_find_link(host, link->master);
 
-    return master != NULL && kernel_is_switch(master->kind) ? master : NULL;
+    return master != nullptr && kernel_is_switch(master->kind) ? master : nullptr;
 }
 
 /* Returns " && ip route replace default via 10.0.0.254 dev br0" if the default route uses `link`,
@@ -67,7 +67,7 @@ static struct advice_text format_route_command(const struct kernel_link *link, c
 static bool belongs_on_bridge(const struct doctor *doctor, const struct conf_address *address)
 {
     if (address->family == AF_INET)
-        return doctor_find_vip(doctor, address) == NULL;
+        return doctor_find_vip(doctor, address) == nullptr;
     return doctor->self >= 0 && conf_node_has_address(&doctor->conf.nodes[doctor->self], address);
 }
 
@@ -118,9 +118,9 @@ static void say_port(const struct doctor *doctor, const struct kernel_link *link
 static void check_link(const struct doctor *doctor, const char *name, struct doctor_line *line)
 {
     const struct kernel_link *link = host_find_link_named(&doctor->host, name);
-    const struct kernel_link *master = link != NULL ? find_master(&doctor->host, link) : NULL;
+    const struct kernel_link *master = link != nullptr ? find_master(&doctor->host, link) : nullptr;
 
-    if (link == NULL) {
+    if (link == nullptr) {
         doctor_say(line, DOCTOR_FAIL, "there is no interface %s", name);
         doctor_remedy(line, "Correct the interface in %s ('ip link' lists them)",
                       advice_configuration(doctor->status));
@@ -133,7 +133,7 @@ static void check_link(const struct doctor *doctor, const char *name, struct doc
                       "Check its cable and the switch port; 'ip link show %s' shows LOWER_UP when "
                       "it has a carrier",
                       name);
-    } else if (master != NULL) {
+    } else if (master != nullptr) {
         say_port(doctor, link, master, line);
     } else if (conf_is_routed(name)) {
         doctor_say(line, DOCTOR_OK,
@@ -190,18 +190,18 @@ static void look_up_route(struct doctor *doctor, struct netlink *netlink,
     EACH_HOST_ADDRESS (own, doctor) {
         const struct kernel_link *link = host_find_link(host, own->ifindex);
 
-        if (link == NULL || !link->carrier || link->master != 0 || own->scope >= RT_SCOPE_LINK ||
+        if (link == nullptr || !link->carrier || link->master != 0 || own->scope >= RT_SCOPE_LINK ||
             !local_network_contains(&own->address, to))
             continue;
         const unsigned egress = RTNETLINK_PATH(netlink, .from = own->address, .to = *to).ifindex;
 
         if (egress == own->ifindex || egress <= KERNEL_LOOPBACK ||
-            (found.actual != NULL && found.actual->ifindex == own->ifindex))
+            (found.actual != nullptr && found.actual->ifindex == own->ifindex))
             return;
         found.expected = link;
         found.actual = host_find_link(host, egress);
     }
-    if (found.actual != NULL)
+    if (found.actual != nullptr)
         doctor->detour = found;
 }
 
@@ -229,7 +229,7 @@ static void say_detour(const struct doctor_detour *detour, struct doctor_line *l
 {
     char text[CONF_ADDRESS_TEXT];
 
-    if (detour->expected == NULL)
+    if (detour->expected == nullptr)
         return;
     doctor_say(line, DOCTOR_WARN,
                "the route to %s leaves by %s, although its network is on %s, so heartbeats and "
@@ -261,11 +261,11 @@ static void check_route_interfaces(const struct doctor *doctor, const struct con
         const struct conf_route *route = &doctor->conf.routes[vip->route_first + i];
         const struct kernel_link *link = host_find_link_named(&doctor->host, route->interface);
 
-        if (route->interface[0] == '\0' || (link != NULL && link->up))
+        if (route->interface[0] == '\0' || (link != nullptr && link->up))
             continue;
         doctor_say(line, DOCTOR_WARN, "the route %s of VIP %s cannot be added here: %s %s",
                    CONF_ROUTE_STRING(route), vip->name, route->interface,
-                   link != NULL ? "is down" : "does not exist");
+                   link != nullptr ? "is down" : "does not exist");
         doctor_remedy(line, "Bring %s up, or correct the route in %s", route->interface,
                       advice_configuration(doctor->status));
     }
@@ -295,19 +295,19 @@ void doctor_route(const struct doctor *doctor, struct doctor_line *line)
             const struct local_route *route =
                 local_find_route(address, host->routes, host->route_count);
             const struct kernel_link *link =
-                route != NULL ? host_find_link(host, route->ifindex) : NULL;
+                route != nullptr ? host_find_link(host, route->ifindex) : nullptr;
 
             count++;
-            if (route != NULL && conf_address_is_non_host(address, route->network.prefix))
+            if (route != nullptr && conf_address_is_non_host(address, route->network.prefix))
                 say_not_a_host_address(vip, address, route, line);
-            if (link == NULL && adds_network_route(vip, address))
+            if (link == nullptr && adds_network_route(vip, address))
                 continue;
-            if (link != NULL && (vip->interface[0] == '\0' || strcmp(link->name, name) == 0))
+            if (link != nullptr && (vip->interface[0] == '\0' || strcmp(link->name, name) == 0))
                 continue; /* without `interface`, each address goes where its route is */
             doctor_say(line, DOCTOR_WARN, "%s of VIP %s is placed on %s, but %s%s",
                        conf_address_text(address, false, text), vip->name, name,
-                       link != NULL ? "its network is on " : "no connected network contains it",
-                       link != NULL ? link->name : "");
+                       link != nullptr ? "its network is on " : "no connected network contains it",
+                       link != nullptr ? link->name : "");
             doctor_remedy(line,
                           "Unless the address is routed there, correct the interface or address of "
                           "VIP \"%s\" (see 'ip route get %s')",
@@ -330,7 +330,7 @@ void doctor_mtu(const struct doctor *doctor, struct doctor_line *line)
     EACH_HOST_ADDRESS (address, doctor) {
         const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
 
-        if (link == NULL || !conf_node_has_address(self, &address->address))
+        if (link == nullptr || !conf_node_has_address(self, &address->address))
             continue;
         if (link->mtu >= MTU_NEEDED) {
             doctor_say(line, DOCTOR_OK, "%u on %s", (unsigned)link->mtu, link->name);
@@ -356,13 +356,13 @@ static bool networkd_spares_foreign(const struct doctor *doctor, const char *sta
     char text[DOCTOR_FILE_MAX];
     char value[32];
     bool ret = false;
-    char *rest = NULL;
+    char *rest = nullptr;
 
     (void)doctor_find_value(state, "NETWORK_FILE", file, size);
     (void)doctor_find_value(state, "NETWORK_FILE_DROPINS", dropins, sizeof(dropins));
     (void)snprintf(all, sizeof(all), "%s %s", file, dropins);
-    for (char *path = strtok_r(all, " \"", &rest); path != NULL;
-         path = strtok_r(NULL, " \"", &rest)) {
+    for (char *path = strtok_r(all, " \"", &rest); path != nullptr;
+         path = strtok_r(nullptr, " \"", &rest)) {
         (void)doctor_read(doctor, text, sizeof(text), "%s", path);
         if (doctor_find_value(text, "KeepConfiguration", value, sizeof(value)) && value[0] != '\0')
             ret = doctor_is_yes(value);
@@ -422,7 +422,7 @@ static void check_managers(const struct doctor *doctor, const char *name, struct
     char state[4096];
     char value[64];
 
-    if (link == NULL)
+    if (link == nullptr)
         return;
     bool found = check_networkd(doctor, link, line);
     found = check_network_manager(doctor, link, line) || found;

@@ -21,7 +21,7 @@ static void read_node(const struct snapshot_node *facts, struct conf_node *ret)
     for (size_t i = 0; i < CONF_PATHS_MAX; i++) {
         const char *text = addresses->items[i];
 
-        if (text != NULL && conf_address_parse(text, &ret->addresses[ret->address_count]))
+        if (text != nullptr && conf_address_parse(text, &ret->addresses[ret->address_count]))
             ret->address_count++;
     }
 }
@@ -37,8 +37,8 @@ void doctor_add_members(struct doctor *doctor)
         if (conf_node_index(conf, node.name) < 0)
             (void)conf_members_add(conf, &node);
     }
-    if (doctor->status->node == NULL)
-        doctor->has_conf = identity_find(conf, NULL, &doctor->conf_error) >= 0;
+    if (doctor->status->node == nullptr)
+        doctor->has_conf = identity_find(conf, nullptr, &doctor->conf_error) >= 0;
 }
 
 void doctor_members(const struct doctor *doctor, struct doctor_line *line)
@@ -61,7 +61,7 @@ void doctor_members(const struct doctor *doctor, struct doctor_line *line)
 /* Reports only the state of each path; doctor_say_problems() reports the faults. */
 void doctor_peers(const struct doctor *doctor, struct doctor_line *line)
 {
-    if (doctor->status->waits_for != NULL) {
+    if (doctor->status->waits_for != nullptr) {
         doctor_say(line, DOCTOR_SKIP, "vipgossipd sends no heartbeats yet");
         return;
     }

@@ -86,7 +86,8 @@ static void advise(const struct doctor *doctor, const struct cloud *cloud, struc
 /* KEEPALIVED_NOTIFY stands for all VIPs, as a hook does. A notify section in a file does not. */
 static bool has_program_for_all_vips(const struct doctor *doctor)
 {
-    return doctor->conf.hook.count > 0 || (doctor->file == NULL && doctor->conf.notify_count > 0);
+    return doctor->conf.hook.count > 0 ||
+           (doctor->file == nullptr && doctor->conf.notify_count > 0);
 }
 
 static void say_cloud(const struct doctor *doctor, const struct cloud *cloud,
@@ -157,7 +158,7 @@ static void check_interface(const struct doctor *doctor, const struct conf_vip *
 {
     const char *name = doctor_vip_interface(doctor, vip);
     const struct kernel_link *link = host_find_link_named(&doctor->host, name);
-    if (link == NULL)
+    if (link == nullptr)
         return;
     if (!link->ethernet) {
         doctor_say(line, DOCTOR_WARN, "mac of VIP %s has no effect: %s is not Ethernet", vip->name,
@@ -210,7 +211,7 @@ static void check_hypervisor(const struct doctor *doctor, const struct conf_vip 
 
 void doctor_mac(const struct doctor *doctor, struct doctor_line *line)
 {
-    const struct conf_vip *unverified = NULL;
+    const struct conf_vip *unverified = nullptr;
     char release[128];
     bool any = false;
 
@@ -235,7 +236,7 @@ void doctor_mac(const struct doctor *doctor, struct doctor_line *line)
                    release);
         doctor_remedy(line, "Upgrade the kernel if the log says 'cannot use mac'");
     }
-    if (unverified != NULL)
+    if (unverified != nullptr)
         check_hypervisor(doctor, unverified, line);
     doctor_say(line, DOCTOR_OK,
                "a hypervisor or switch port that filters MAC addresses must allow the virtual one "

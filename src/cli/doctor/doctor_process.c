@@ -21,8 +21,9 @@
 /* Lists the options of vipgossipd that take a value. */
 static bool find_argument(const struct doctor *doctor, long pid, char *path, size_t size)
 {
-    static const struct option names[] = {
-        {"config", required_argument, NULL, 'c'}, {"node", required_argument, NULL, 'n'}, {0}};
+    static const struct option names[] = {{"config", required_argument, nullptr, 'c'},
+                                          {"node", required_argument, nullptr, 'n'},
+                                          {0}};
     struct command_line line;
     const char *value = "";
     int letter;
@@ -30,7 +31,7 @@ static bool find_argument(const struct doctor *doctor, long pid, char *path, siz
     running_read_command_line(doctor->root, pid, &line);
     optind = 0; /* starts a new scan */
     while (line.count > 0 &&
-           (letter = getopt_long(line.count, line.words, "-:c:n:", names, NULL)) != -1)
+           (letter = getopt_long(line.count, line.words, "-:c:n:", names, nullptr)) != -1)
         value = letter == 'c' ? optarg : value;
     if (value[0] != '/' || strlen(value) >= size)
         return false;
@@ -73,18 +74,18 @@ static struct search find_named(const struct doctor *doctor, const char *const *
 
 long doctor_find_process(const struct doctor *doctor, const char *name)
 {
-    return find_named(doctor, (const char *const[]){name, NULL}).pid;
+    return find_named(doctor, (const char *const[]){name, nullptr}).pid;
 }
 
 const char *doctor_find_other_daemon(const struct doctor *doctor, long *ret_pid)
 {
     static const char *const names[] = {"keepalived", "ucarp",      "vrrpd",    "uvrrpd",
                                         "carpd",      "pacemakerd", "kube-vip", "vip-manager",
-                                        "wackamole",  "ctdbd",      NULL};
+                                        "wackamole",  "ctdbd",      nullptr};
     const struct search search = find_named(doctor, names);
 
     *ret_pid = search.pid;
-    if (search.found == NULL && doctor->status->container &&
+    if (search.found == nullptr && doctor->status->container &&
         vrrp_daemon_is_running(doctor->root) > 0)
         return "keepalived";
     return search.found;
@@ -97,10 +98,10 @@ int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long 
     const struct dirent *entry;
     int found = -1;
 
-    if (listing == NULL)
+    if (listing == nullptr)
         return -1;
     (void)snprintf(wanted, sizeof(wanted), "socket:[%lu]", inode);
-    while (found < 0 && (entry = readdir(listing)) != NULL) {
+    while (found < 0 && (entry = readdir(listing)) != nullptr) {
         char text[LINK_BYTES] = "";
 
         if (readlinkat(dirfd(listing), entry->d_name, text, sizeof(text) - 1) > 0 &&

@@ -154,7 +154,7 @@ static void read_icmp_error(struct session *session, unsigned index)
 
     if (recvmsg(fd, &message, MSG_ERRQUEUE | MSG_DONTWAIT) < 0)
         return;
-    for (struct cmsghdr *part = CMSG_FIRSTHDR(&message); part != NULL;
+    for (struct cmsghdr *part = CMSG_FIRSTHDR(&message); part != nullptr;
          part = CMSG_NXTHDR(&message, part)) {
         if (part->cmsg_len < CMSG_LEN(sizeof(error)))
             continue;
@@ -227,7 +227,7 @@ static void open_listeners(struct session *session)
     static const uint8_t group_ipv6[] = {0x33, 0x33, 0x00, 0x00, 0x00, 0x12}; /* ff02::12 */
     const struct doctor *doctor = session->doctor;
     const int fds[LISTENER_COUNT] = {
-        [LISTENER_ARP] = packet_listen(0, AF_INET, NULL),
+        [LISTENER_ARP] = packet_listen(0, AF_INET, nullptr),
         [LISTENER_VRRP_IPV4] = open_vrrp(ETH_P_IP, 9, group_ipv4, doctor),
         [LISTENER_VRRP_IPV6] = open_vrrp(ETH_P_IPV6, 6, group_ipv6, doctor),
         [LISTENER_WRONG_PORT] = open_heartbeats(),
@@ -242,7 +242,7 @@ static bool send_arp(const struct session *session, const struct kernel_link *li
                      const struct conf_address *address, enum sender_purpose purpose)
 {
     return doctor_arp_send(session->doctor, session->fds[LISTENER_ARP].fd, link,
-                           (struct sender_probe){purpose, address, NULL});
+                           (struct sender_probe){purpose, address, nullptr});
 }
 
 /* Probes this node's IPv4 addresses, which no other host should have. */
@@ -268,10 +268,10 @@ static void resolve_peers(struct session *session, bool is_first)
         const struct conf_address *peer = session->probes[i].address;
         const struct local_route *route = local_find_route(peer, host->routes, host->route_count);
         const struct kernel_link *link =
-            route != NULL ? host_find_link(host, route->ifindex) : NULL;
+            route != nullptr ? host_find_link(host, route->ifindex) : nullptr;
         struct probe *probe = &session->probes[i];
 
-        if (peer->family != AF_INET || link == NULL || !link->ethernet || link->isolated ||
+        if (peer->family != AF_INET || link == nullptr || !link->ethernet || link->isolated ||
             !(is_first || probe->awaits_arp))
             continue;
         probe->awaits_arp = send_arp(session, link, peer, SENDER_FOR_HOST);
@@ -309,7 +309,7 @@ static void note_arp(struct doctor *doctor, const struct conf_address *sender,
 
     doctor_proxy_note(scan, sender, mac);
     if (doctor->self >= 0 && conf_node_has_address(&doctor->conf.nodes[doctor->self], sender) &&
-        doctor_find_mac(doctor, mac) == NULL) {
+        doctor_find_mac(doctor, mac) == nullptr) {
         scan->has_duplicate = true;
         memcpy(scan->duplicate_mac, mac, KERNEL_MAC_BYTES);
     }
@@ -421,10 +421,10 @@ static void detect_proxy(struct session *session)
     const struct host *host = &doctor->host;
     const struct conf_address *vip = doctor_proxy_choose(doctor);
     const struct local_route *route =
-        vip != NULL ? local_find_route(vip, host->routes, host->route_count) : NULL;
+        vip != nullptr ? local_find_route(vip, host->routes, host->route_count) : nullptr;
     bool has_asked = false;
 
-    for (unsigned i = 0; route != NULL && i < doctor->scan.unused.count; i++)
+    for (unsigned i = 0; route != nullptr && i < doctor->scan.unused.count; i++)
         has_asked |= send_arp(session, host_find_link(host, route->ifindex),
                               &doctor->scan.unused.addresses[i], SENDER_FOR_HOST);
     if (has_asked)

@@ -11,7 +11,7 @@ static void report(void *arg, const char *problem, const char *remedy)
     struct doctor_line *line = arg;
 
     /* Each process of a server that has forked gives the same finding. */
-    if (strcasestr(line->remedy, remedy) != NULL)
+    if (strcasestr(line->remedy, remedy) != nullptr)
         return;
     doctor_say(line, DOCTOR_WARN, "%s", problem);
     doctor_remedy(line, "%s", remedy);

@@ -22,7 +22,7 @@ static struct sysctl_name sysctl_name(const char *interface)
     struct sysctl_name ret;
 
     (void)snprintf(ret.text, sizeof(ret.text), "%s", interface);
-    for (char *dot = strchr(ret.text, '.'); dot != NULL; dot = strchr(dot, '.'))
+    for (char *dot = strchr(ret.text, '.'); dot != nullptr; dot = strchr(dot, '.'))
         *dot = '/';
     return ret;
 }
@@ -40,17 +40,17 @@ bool doctor_is_silent_copy(const struct doctor *doctor, const struct kernel_addr
 {
     const struct kernel_link *there = host_find_link(&doctor->host, address->ifindex);
     const struct conf_vip *vip =
-        there != NULL ? conf_find_vip(&doctor->conf, &address->address, there->name) : NULL;
+        there != nullptr ? conf_find_vip(&doctor->conf, &address->address, there->name) : nullptr;
     unsigned index = 0;
 
-    if (vip == NULL)
+    if (vip == nullptr)
         return false;
     while (
         !conf_address_equal(&doctor->conf.addresses[vip->address_first + index], &address->address))
         index++;
     const char *name = doctor_address_interface(doctor, vip, index);
     const struct kernel_link *here =
-        name[0] == '\0' ? NULL : host_find_link_named(&doctor->host, name);
+        name[0] == '\0' ? nullptr : host_find_link_named(&doctor->host, name);
     return here != there &&
            kernel_copy_is_silent(&(struct kernel_copy){
                .family = address->address.family,
@@ -59,9 +59,10 @@ bool doctor_is_silent_copy(const struct doctor *doctor, const struct kernel_addr
                .kind = there->kind,
                .up = there->up,
                .isolated = there->isolated,
-               .is_routed = here != NULL && !here->ethernet,
+               .is_routed = here != nullptr && !here->ethernet,
                .is_assigned = conf_is_routed(name) && conf_is_in_cloud(&doctor->conf, vip),
-               .arp_ignore = read_sysctl(doctor, here != NULL ? here->name : "all", "arp_ignore")});
+               .arp_ignore =
+                   read_sysctl(doctor, here != nullptr ? here->name : "all", "arp_ignore")});
 }
 
 /* Adds a finding if there was no VIP of that family with a known interface to check. */
@@ -86,7 +87,7 @@ static bool all_vips_are_on_link(const struct doctor *doctor, const char *interf
                                                      host->routes, host->route_count);
 
         if (strcmp(doctor_vip_interface(doctor, vip), interface) == 0 &&
-            (link == NULL || routed != link->ifindex))
+            (link == nullptr || routed != link->ifindex))
             return false;
     }
     return true;
@@ -98,8 +99,9 @@ static bool has_scope_host(const struct doctor *doctor, const char *interface)
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
 
     EACH_HOST_ADDRESS (address, doctor)
-        if (link != NULL && address->ifindex == link->ifindex && address->scope == RT_SCOPE_HOST &&
-            doctor_find_vip(doctor, &address->address) != NULL)
+        if (link != nullptr && address->ifindex == link->ifindex &&
+            address->scope == RT_SCOPE_HOST &&
+            doctor_find_vip(doctor, &address->address) != nullptr)
             return true;
     return !doctor_has_own_ipv4(doctor, interface);
 }
@@ -151,7 +153,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
 }
 
 /* Returns a VIP on `interface` that lies in the network of `route`, if that route uses another
- * interface. Otherwise returns NULL. */
+ * interface. Otherwise returns nullptr. */
 static const struct conf_vip *find_vip_in_network(const struct doctor *doctor,
                                                   const char *interface,
                                                   const struct local_route *route)
@@ -159,14 +161,14 @@ static const struct conf_vip *find_vip_in_network(const struct doctor *doctor,
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
 
     EACH_CONF_VIP (vip, doctor) {
-        if (strcmp(doctor_vip_interface(doctor, vip), interface) != 0 || link == NULL ||
+        if (strcmp(doctor_vip_interface(doctor, vip), interface) != 0 || link == nullptr ||
             link->ifindex == route->ifindex)
             continue;
         EACH_VIP_ADDRESS (address, doctor, vip)
-            if (local_find_route(address, route, 1) != NULL)
+            if (local_find_route(address, route, 1) != nullptr)
                 return vip;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* By default Linux answers ARP on each interface for all of the host's addresses. The other nodes
@@ -179,8 +181,8 @@ static void visit_neighbours(const struct doctor *doctor, const char *interface,
         const struct conf_vip *vip = find_vip_in_network(doctor, interface, route);
         const struct kernel_link *other = host_find_link(&doctor->host, route->ifindex);
 
-        if (route->network.family != AF_INET || vip == NULL || other == NULL || !other->ethernet ||
-            read_sysctl(doctor, other->name, "arp_ignore") != 0)
+        if (route->network.family != AF_INET || vip == nullptr || other == nullptr ||
+            !other->ethernet || read_sysctl(doctor, other->name, "arp_ignore") != 0)
             continue;
         doctor_say(line, DOCTOR_OK,
                    "%s also answers for VIP %s; 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
@@ -250,7 +252,7 @@ static void visit_rp_filter(const struct doctor *doctor, const char *interface,
         doctor_say(line, DOCTOR_SKIP, "cannot read rp_filter of %s", interface);
         return;
     }
-    if (value != 1 || link == NULL || out == NULL || link->ifindex == way_out) {
+    if (value != 1 || link == nullptr || out == nullptr || link->ifindex == way_out) {
         doctor_say(line, DOCTOR_OK, "%ld on %s: VIP traffic is not dropped", value, interface);
         return;
     }
@@ -337,7 +339,7 @@ bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip 
     char table[DOCTOR_FILE_MAX];
 
     (void)doctor_read(doctor, table, sizeof(table), "/proc/net/ip_vs");
-    for (const char *at = strchr(table, '\n'); at != NULL; at = strchr(at + 1, '\n')) {
+    for (const char *at = strchr(table, '\n'); at != nullptr; at = strchr(at + 1, '\n')) {
         struct conf_address address;
 
         if (parse_service(at + 1, &address) && doctor_find_vip(doctor, &address) == vip)
@@ -350,15 +352,15 @@ void doctor_ip_vs(const struct doctor *doctor, struct doctor_line *line)
 {
     const bool loaded =
         doctor_exists(doctor, "/sys/module/ip_vs") || doctor_exists(doctor, "/proc/net/ip_vs");
-    const struct conf_vip *vip = NULL;
+    const struct conf_vip *vip = nullptr;
 
-    for (unsigned i = 0; i < doctor->conf.vip_count && vip == NULL; i++)
+    for (unsigned i = 0; i < doctor->conf.vip_count && vip == nullptr; i++)
         if (doctor_has_ipvs_service(doctor, &doctor->conf.vips[i]))
             vip = &doctor->conf.vips[i];
-    if (vip != NULL && doctor_find_process(doctor, "keepalived") != 0 &&
+    if (vip != nullptr && doctor_find_process(doctor, "keepalived") != 0 &&
         doctor_keepalived_only_balances(doctor)) {
         doctor_say(line, DOCTOR_OK, "keepalived balances the load of VIP %s", vip->name);
-    } else if (vip != NULL) {
+    } else if (vip != nullptr) {
         doctor_say(line, DOCTOR_WARN, "VIP %s has an IPVS service, which vipgossip does not manage",
                    vip->name);
         doctor_remedy(line, "If it is left over from keepalived, list it with 'ipvsadm -L -n' and "

@@ -16,9 +16,9 @@ static bool resolves_to_own_vip(const struct conf *conf, const struct conf_check
     struct addrinfo *all;
     bool is_found = false;
 
-    if (!conf_circular_host(conf, check, host) || getaddrinfo(host, NULL, &hints, &all) != 0)
+    if (!conf_circular_host(conf, check, host) || getaddrinfo(host, nullptr, &hints, &all) != 0)
         return false;
-    for (const struct addrinfo *one = all; one != NULL && !is_found; one = one->ai_next) {
+    for (const struct addrinfo *one = all; one != nullptr && !is_found; one = one->ai_next) {
         struct conf_address address;
 
         is_found = endpoint_read(one->ai_addr, &address) &&

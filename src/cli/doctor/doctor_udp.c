@@ -150,10 +150,10 @@ static bool reaches_host(const struct doctor *doctor, const struct conf_vip *vip
 {
     const struct snapshot_vip *seen = snapshot_vip(doctor->status, vip->name);
 
-    return vip->pool == 0 || (seen->pool_service != NULL && seen->ports.count == 0);
+    return vip->pool == 0 || (seen->pool_service != nullptr && seen->ports.count == 0);
 }
 
-/* Returns the first VIP address whose clients get replies from another address, or NULL. */
+/* Returns the first VIP address whose clients get replies from another address, or nullptr. */
 static const struct conf_address *find_affected(const struct doctor *doctor,
                                                 const struct listeners *listeners,
                                                 const struct udp_socket *listener, int fd)
@@ -171,7 +171,7 @@ static const struct conf_address *find_affected(const struct doctor *doctor,
                 return address;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns a duplicate of the socket's descriptor, or -errno. Needs Linux 5.6 and ptrace access. */
@@ -218,7 +218,7 @@ static void examine_listener(const struct doctor *doctor, const struct listeners
     }
     const struct conf_address *affected = find_affected(doctor, listeners, listener, fd);
     (void)close(fd);
-    if (affected == NULL)
+    if (affected == nullptr)
         return;
     doctor_say(line, DOCTOR_WARN,
                "%s (pid %ld) listens on UDP port %u of %s, so it replies to clients of %s from the "
@@ -262,7 +262,8 @@ void doctor_udp_source(const struct doctor *doctor, struct doctor_line *line)
 {
     struct listeners *listeners = calloc(1, sizeof(*listeners));
 
-    if (listeners != NULL && running_each_socket(doctor->root, AF_INET, add_listener, listeners)) {
+    if (listeners != nullptr &&
+        running_each_socket(doctor->root, AF_INET, add_listener, listeners)) {
         (void)running_each_socket(doctor->root, AF_INET6, add_listener, listeners);
         examine_all(doctor, listeners, line);
     } else {
@@ -345,7 +346,7 @@ void doctor_port(const struct doctor *doctor, struct doctor_line *line)
     char name[16] = "";
 
     judge_wrong_ports(doctor, line);
-    if (inode == 0 && (!doctor->status->is_known || doctor->status->waits_for != NULL)) {
+    if (inode == 0 && (!doctor->status->is_known || doctor->status->waits_for != nullptr)) {
         doctor_say(line, DOCTOR_OK, "UDP port %u is free", port);
         return;
     }

@@ -54,8 +54,8 @@ static bool is_installed(const struct doctor *doctor, const char *unit)
         if (doctor_exists(doctor, path))
             return true;
         (void)snprintf(path, sizeof(path), "%s/%.*s@%s", places[i],
-                       at != NULL ? (int)(at - unit) : 0, unit, type != NULL ? type : "");
-        if (at != NULL && doctor_exists(doctor, path))
+                       at != nullptr ? (int)(at - unit) : 0, unit, type != nullptr ? type : "");
+        if (at != nullptr && doctor_exists(doctor, path))
             return true;
     }
     return false;
@@ -83,7 +83,7 @@ static bool has_started(const struct doctor *doctor, const char *vip)
 {
     const struct snapshot_service *service = &snapshot_vip(doctor->status, vip)->service;
 
-    return snapshot_equals(service->state, "started") || service->unit != NULL;
+    return snapshot_equals(service->state, "started") || service->unit != nullptr;
 }
 
 #define MISSING_BYTES 512 /* the units that no polkit rule names, as a JavaScript list */
@@ -96,7 +96,7 @@ static void note_missing_rule(const struct doctor *doctor, const char *unit,
 
     if ((!has_polkit_without_rules(doctor) &&
          doctor_mentions(doctor, POLKIT_RULES_DIR, unit, found)) ||
-        strstr(missing, quoted.text) != NULL)
+        strstr(missing, quoted.text) != nullptr)
         return;
     (void)buffer_append_whole(missing, MISSING_BYTES, "%s%s", buffer_separator(missing, ", "),
                               quoted.text);
@@ -189,11 +189,11 @@ static bool has_unit(const struct doctor *doctor, const struct conf_vip *vip, co
     return false;
 }
 
-/* Returns a VIP of the unit that another node holds. Returns NULL if there is none, or if any VIP
- * may need the unit on this host. */
+/* Returns a VIP of the unit that another node holds. Returns nullptr if there is none, or if any
+ * VIP may need the unit on this host. */
 static const struct snapshot_vip *find_vip_elsewhere(const struct doctor *doctor, const char *unit)
 {
-    const struct snapshot_vip *ret = NULL;
+    const struct snapshot_vip *ret = nullptr;
 
     EACH_CONF_VIP (section, doctor) {
         const struct snapshot_vip *vip = snapshot_vip(doctor->status, section->name);
@@ -201,8 +201,8 @@ static const struct snapshot_vip *find_vip_elsewhere(const struct doctor *doctor
         if (!has_unit(doctor, section, unit))
             continue;
         if (!vip->service.is_known || !is_standby(doctor, vip))
-            return NULL;
-        if (vip->holder != NULL)
+            return nullptr;
+        if (vip->holder != nullptr)
             ret = vip;
     }
     return ret;
@@ -229,7 +229,7 @@ static void check_standby(const struct doctor *doctor, const struct conf_vip *se
         const struct snapshot_vip *vip = find_vip_elsewhere(doctor, unit);
         const bool is_lesser = line->result > DOCTOR_WARN;
 
-        if (vip == NULL || vip != own || !is_running(doctor, unit))
+        if (vip == nullptr || vip != own || !is_running(doctor, unit))
             continue;
         doctor_say(line, is_lesser ? line->result : DOCTOR_WARN,
                    "%s%s is running on this standby, although %s holds VIP %s",

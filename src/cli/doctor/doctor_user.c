@@ -64,7 +64,7 @@ static enum need need_of_command(const struct conf *conf, const struct conf_word
 {
     const char *name = strrchr(conf_word(conf, command, 0), '/');
 
-    if (name == NULL)
+    if (name == nullptr)
         return NEED_NONE;
     return is_docker(group) && strcmp(name, "/docker") == 0 ? NEED_CERTAIN : need_if_unknown(group);
 }
@@ -87,7 +87,7 @@ static enum need need_of_check(const struct conf *conf, unsigned index, const st
 static enum need need_of(const struct doctor *doctor, const struct group *group)
 {
     const struct conf *conf = &doctor->conf;
-    const char *const files[] = {doctor->file != NULL ? doctor->file : "", conf->key_file,
+    const char *const files[] = {doctor->file != nullptr ? doctor->file : "", conf->key_file,
                                  conf->node_key_file, conf->state_dir};
     enum need need = need_of_command(conf, &conf->hook, group);
 
@@ -114,7 +114,7 @@ static bool runs_programs(const struct conf *conf)
 
 static bool lists_user(const struct group *group)
 {
-    for (char *const *member = group->gr_mem; *member != NULL; member++)
+    for (char *const *member = group->gr_mem; *member != nullptr; member++)
         if (strcmp(*member, PRIVILEGE_USER) == 0)
             return true;
     return false;
@@ -144,10 +144,10 @@ void doctor_groups(const struct doctor *doctor, struct doctor_line *line)
     FILE *file = fopen(doctor_locate(doctor, "/etc/group").text, "re");
     const struct group *group;
 
-    while (file != NULL && (group = fgetgrent(file)) != NULL)
+    while (file != nullptr && (group = fgetgrent(file)) != nullptr)
         if (lists_user(group) && strcmp(group->gr_name, PRIVILEGE_GROUP) != 0)
             say_group(doctor, group, line);
-    if (file != NULL)
+    if (file != nullptr)
         (void)fclose(file);
     if (line->detail[0] == '\0')
         doctor_say(line, DOCTOR_OK, "user " PRIVILEGE_USER " is in no other group");

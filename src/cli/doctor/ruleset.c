@@ -58,16 +58,16 @@ static const json_t *find_next(const struct walk *walk, const char *kind, const 
             json_field_is(item, "family", json_field_text_or(walk->base, "family", "")))
             return item;
     }
-    return NULL;
+    return nullptr;
 }
 
-/* Returns the elements of a literal or named set or map; NULL for anything else. */
+/* Returns the elements of a literal or named set or map; nullptr for anything else. */
 static const json_t *elements_of(const struct walk *walk, const json_t *set, const char *kind)
 {
     const char *name = json_string_value(set);
     size_t at = 0;
 
-    if (name != NULL && name[0] == '@')
+    if (name != nullptr && name[0] == '@')
         return json_object_get(find_next(walk, kind, name + 1, &at), "elem");
     return json_is_array(set) ? set : json_object_get(set, "set");
 }
@@ -98,12 +98,12 @@ static struct value value_of(const struct ruleset_packet *packet, const json_t *
 {
     const char *meta = json_field_text_or(json_object_get(left, "meta"), "key", "");
 
-    if (json_object_get(left, "payload") != NULL)
+    if (json_object_get(left, "payload") != nullptr)
         return header_value(packet, json_object_get(left, "payload"));
     if (json_field_is(json_object_get(left, "ct"), "key", "state"))
         return (struct value){.word = packet->state};
     if (json_field_is(json_object_get(left, "ct"), "key", "status"))
-        return (struct value){.word = strcmp(packet->state, "new") == 0 ? "" : NULL};
+        return (struct value){.word = strcmp(packet->state, "new") == 0 ? "" : nullptr};
     if (strcmp(meta, "l4proto") == 0)
         return (struct value){.word = "udp", .number = IPPROTO_UDP};
     if (strcmp(meta, "nfproto") == 0)
@@ -130,13 +130,13 @@ static bool has_address(const json_t *right, const struct conf_address *address)
     const json_t *range = json_object_get(right, "range");
     struct local_route network = {0};
 
-    if (range != NULL)
+    if (range != nullptr)
         return compare_address(json_array_get(range, 0), address) <= 0 &&
                compare_address(json_array_get(range, 1), address) >= 0;
     if (!conf_address_parse(json_field_text_or(prefix, "addr", ""), &network.network))
         return compare_address(right, address) == 0;
     network.network.prefix = (uint8_t)json_field_number(prefix, "len");
-    return network.network.prefix == 0 || local_find_route(address, &network, 1) != NULL;
+    return network.network.prefix == 0 || local_find_route(address, &network, 1) != nullptr;
 }
 
 static bool has_value(const struct walk *walk, const json_t *right, const struct value *value)
@@ -147,11 +147,11 @@ static bool has_value(const struct walk *walk, const json_t *right, const struct
     for (size_t i = 0; i < json_array_size(elements); i++)
         if (has_value(walk, json_array_get(elements, i), value))
             return true;
-    if (json_object_get(right, "elem") != NULL) /* an element with a timeout or a comment */
+    if (json_object_get(right, "elem") != nullptr) /* an element with a timeout or a comment */
         return has_value(walk, json_object_get(json_object_get(right, "elem"), "val"), value);
-    if (value->address != NULL)
+    if (value->address != nullptr)
         return has_address(right, value->address);
-    if (range != NULL)
+    if (range != nullptr)
         return json_integer_value(json_array_get(range, 0)) <= value->number &&
                value->number <= json_integer_value(json_array_get(range, 1));
     if (json_is_integer(right))
@@ -169,7 +169,7 @@ static enum match match_of(const struct walk *walk, const json_t *match)
 
     if (value.is_absent)
         return MATCH_NO;
-    if (value.word == NULL && value.address == NULL)
+    if (value.word == nullptr && value.address == nullptr)
         return MATCH_MAYBE;
     if (strcmp(op, "==") == 0 || strcmp(op, "in") == 0 || strcmp(op, "!=") == 0)
         holds = has_value(walk, right, &value) != (op[0] == '!');
@@ -180,22 +180,22 @@ static enum match match_of(const struct walk *walk, const json_t *match)
     return holds ? MATCH_YES : MATCH_NO;
 }
 
-/* Returns the decision that a verdict map has for the packet, or NULL. */
+/* Returns the decision that a verdict map has for the packet, or nullptr. */
 static const json_t *look_up(const struct walk *walk, const json_t *vmap, enum match *match)
 {
     const struct value value = value_of(walk->packet, json_object_get(vmap, "key"));
     const json_t *pairs = elements_of(walk, json_object_get(vmap, "data"), "map");
 
     if (value.is_absent)
-        return NULL;
-    if (value.word == NULL && value.address == NULL) {
+        return nullptr;
+    if (value.word == nullptr && value.address == nullptr) {
         *match = MATCH_MAYBE;
         return vmap;
     }
     for (size_t i = 0; i < json_array_size(pairs); i++)
         if (has_value(walk, json_array_get(json_array_get(pairs, i), 0), &value))
             return json_array_get(json_array_get(pairs, i), 1);
-    return NULL;
+    return nullptr;
 }
 
 static enum decision run_statement(struct walk *walk, const json_t *rule, const json_t *statement,
@@ -204,23 +204,24 @@ static enum decision run_statement(struct walk *walk, const json_t *rule, const 
     const char *jump = json_field_text(json_object_get(statement, "jump"), "target");
     const char *go_to = json_field_text(json_object_get(statement, "goto"), "target");
 
-    if (json_object_get(statement, "accept") != NULL)
+    if (json_object_get(statement, "accept") != nullptr)
         return DECISION_ACCEPT;
-    if (json_object_get(statement, "return") != NULL)
+    if (json_object_get(statement, "return") != nullptr)
         return DECISION_RETURN;
-    if (json_object_get(statement, "drop") != NULL ||
-        json_object_get(statement, "reject") != NULL) {
+    if (json_object_get(statement, "drop") != nullptr ||
+        json_object_get(statement, "reject") != nullptr) {
         walk->dropping_rule = rule;
         return DECISION_DROP;
     }
     /* The decision of a queue, or of a verdict map on a field that is unknown here, cannot be
      * predicted. */
-    if (json_object_get(statement, "queue") != NULL || json_object_get(statement, "key") != NULL)
+    if (json_object_get(statement, "queue") != nullptr ||
+        json_object_get(statement, "key") != nullptr)
         return walk->is_optimistic ? DECISION_ACCEPT : DECISION_DROP;
-    if ((jump == NULL && go_to == NULL) || depth == DEPTH_MAX)
+    if ((jump == nullptr && go_to == nullptr) || depth == DEPTH_MAX)
         return DECISION_NONE;
-    const enum decision decision = run_chain(walk, jump != NULL ? jump : go_to, depth + 1);
-    return decision == DECISION_NONE && go_to != NULL ? DECISION_RETURN : decision;
+    const enum decision decision = run_chain(walk, jump != nullptr ? jump : go_to, depth + 1);
+    return decision == DECISION_NONE && go_to != nullptr ? DECISION_RETURN : decision;
 }
 
 static bool is_opaque(const json_t *statement)
@@ -228,7 +229,7 @@ static bool is_opaque(const json_t *statement)
     static const char *const keys[] = {"xt", "limit", "quota", "meter", "ct count", "set"};
 
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
-        if (json_object_get(statement, keys[i]) != NULL)
+        if (json_object_get(statement, keys[i]) != nullptr)
             return true;
     return false;
 }
@@ -242,14 +243,14 @@ static enum decision run_rule(struct walk *walk, const json_t *rule, unsigned de
     for (size_t i = 0; i < json_array_size(statements) && decision == DECISION_NONE; i++) {
         const json_t *statement = json_array_get(statements, i);
         const json_t *condition = json_object_get(statement, "match");
-        const enum match one = condition != NULL      ? match_of(walk, condition)
+        const enum match one = condition != nullptr   ? match_of(walk, condition)
                                : is_opaque(statement) ? MATCH_MAYBE
                                                       : MATCH_YES;
 
         match = one < match ? one : match;
         if (match == MATCH_NO)
             return DECISION_NONE;
-        if (json_object_get(statement, "vmap") != NULL)
+        if (json_object_get(statement, "vmap") != nullptr)
             statement = look_up(walk, json_object_get(statement, "vmap"), &match);
         decision = run_statement(walk, rule, statement, depth);
     }
@@ -263,7 +264,7 @@ static enum decision run_chain(struct walk *walk, const char *name, unsigned dep
     const json_t *rule;
     size_t at = 0;
 
-    while (decision == DECISION_NONE && (rule = find_next(walk, "rule", name, &at)) != NULL)
+    while (decision == DECISION_NONE && (rule = find_next(walk, "rule", name, &at)) != nullptr)
         decision = run_rule(walk, rule, depth);
     return decision == DECISION_RETURN ? DECISION_NONE : decision;
 }
@@ -273,7 +274,7 @@ static bool is_dropped(struct walk *walk)
     const enum decision decision = run_chain(walk, json_field_text_or(walk->base, "name", ""), 0);
 
     if (decision != DECISION_DROP)
-        walk->dropping_rule = NULL;
+        walk->dropping_rule = nullptr;
     return decision == DECISION_NONE ? json_field_is(walk->base, "policy", "drop")
                                      : decision == DECISION_DROP;
 }
@@ -298,12 +299,12 @@ static const struct option {
     const char *protocol;
     const char *key;
 } options[] = {
-    {" -p ", "meta", NULL, "l4proto"},
-    {" -i -o ", "meta", NULL, "iifname"},
-    {" --ctstate --state ", "ct", NULL, "state"},
+    {" -p ", "meta", nullptr, "l4proto"},
+    {" -i -o ", "meta", nullptr, "iifname"},
+    {" --ctstate --state ", "ct", nullptr, "state"},
     {" --dport --dports --sport --sports --ports ", "payload", "th", "dport"},
-    {" -s ", "payload", NULL, "saddr"},
-    {" -d ", "payload", NULL, "daddr"},
+    {" -s ", "payload", nullptr, "saddr"},
+    {" -d ", "payload", nullptr, "daddr"},
 };
 
 /* Returns the next word, or text in double quotes; "" at the end. */
@@ -339,7 +340,7 @@ static json_t *convert_value(char *text)
     const bool is_number = number_next(&end, 10, &number);
     const json_int_t first = (json_int_t)number;
 
-    if (slash != NULL) {
+    if (slash != nullptr) {
         *slash = '\0';
         return json_pack("{s:{s:s, s:I}}", "prefix", "addr", text, "len",
                          (json_int_t)number_leading(slash + 1, 10));
@@ -347,23 +348,23 @@ static json_t *convert_value(char *text)
     if (is_number && (*end == '\0' || *end == ':'))
         return json_pack("{s:[I, I]}", "range", first,
                          *end == ':' ? (json_int_t)number_leading(end + 1, 10) : first);
-    if (strchr(text, '+') != NULL)
+    if (strchr(text, '+') != nullptr)
         *strchr(text, '+') = '*';
     return json_string(text);
 }
 
 static json_t *convert_match(const struct option *option, char *values, bool is_negated)
 {
-    const char *ip = strchr(values, ':') != NULL ? "ip6" : "ip";
+    const char *ip = strchr(values, ':') != nullptr ? "ip6" : "ip";
     json_t *right = json_array();
 
     if (strcmp(option->kind, "ct") == 0)
         (void)to_lower(values);
-    while (values != NULL)
+    while (values != nullptr)
         (void)json_array_append_new(right, convert_value(strsep(&values, ",")));
     return json_pack("{s:{s:s, s:{s:{s:s, s:s, s:s}}, s:o}}", "match", "op",
                      is_negated ? "!=" : "==", "left", option->kind, "key", option->key, "field",
-                     option->key, "protocol", option->protocol != NULL ? option->protocol : ip,
+                     option->key, "protocol", option->protocol != nullptr ? option->protocol : ip,
                      "right", right);
 }
 
@@ -392,7 +393,7 @@ static json_t *convert_option(const char *name, char **line, bool is_negated)
         return json_string(next_word(line));
     (void)snprintf(spaced, sizeof(spaced), " %s ", name);
     for (size_t i = 0; i < ARRAY_SIZE(options); i++)
-        if (strstr(options[i].names, spaced) != NULL)
+        if (strstr(options[i].names, spaced) != nullptr)
             return convert_match(&options[i], next_word(line), is_negated);
     return json_pack("{s:n}", "xt");
 }
@@ -414,14 +415,14 @@ void ruleset_add_iptables(json_t *rules, const char *program, FILE *saved)
 {
     char table[32] = "";
     char hook[32];
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
 
     while (getline(&text, &size, saved) > 0) {
         char *line = text;
         const char *first = next_word(&line);
         char *second = next_word(&line);
-        json_t *item = NULL;
+        json_t *item = nullptr;
 
         (void)snprintf(hook, sizeof(hook), "%s", first[0] == ':' ? first + 1 : "");
         if (first[0] == '*')
@@ -433,7 +434,7 @@ void ruleset_add_iptables(json_t *rules, const char *program, FILE *saved)
         else if (strcmp(first, "-A") == 0)
             item = json_pack("{s:{s:s, s:s, s:s, s:o}}", "rule", "family", program, "table", table,
                              "chain", second, "expr", convert_rule(line));
-        if (item != NULL)
+        if (item != nullptr)
             (void)json_array_append_new(rules, item);
     }
     free(text);

@@ -14,7 +14,7 @@
 struct ruleset_packet {
     struct conf_address source;
     struct conf_address destination;
-    const char *interface; /* NULL: not known */
+    const char *interface; /* nullptr: not known */
     const char *state;     /* conntrack state: "new" or "established" */
     unsigned port;         /* both source and destination port */
 };
@@ -27,7 +27,7 @@ enum ruleset_fate {
 };
 
 /* Evaluates the rules for the packet, starting at a base chain. Sets `ret_rule` to the rule that
- * drops the packet, or to NULL if no rule does. */
+ * drops the packet, or to nullptr if no rule does. */
 enum ruleset_fate ruleset_evaluate(const json_t *rules, const json_t *chain,
                                    const struct ruleset_packet *packet, const json_t **ret_rule);
 

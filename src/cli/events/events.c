@@ -48,14 +48,14 @@ static struct local_time to_local_time(const char *rfc3339)
     struct tm utc = {.tm_isdst = 0};
     struct tm local;
     const char *fraction = strptime(rfc3339, "%Y-%m-%dT%H:%M:%S", &utc);
-    const size_t digits = fraction != NULL ? strspn(fraction, ".0123456789") : 0;
+    const size_t digits = fraction != nullptr ? strspn(fraction, ".0123456789") : 0;
     const time_t seconds = timegm(&utc);
 
     (void)snprintf(ret.text, sizeof(ret.text), "%s", rfc3339);
     utf8_clean(ret.text);
-    if (fraction == NULL || strcmp(fraction + digits, "Z") != 0)
+    if (fraction == nullptr || strcmp(fraction + digits, "Z") != 0)
         return ret;
-    if (localtime_r(&seconds, &local) == NULL)
+    if (localtime_r(&seconds, &local) == nullptr)
         return ret;
     (void)strftime(ret.text, sizeof(ret.text), "%Y-%m-%d %H:%M:%S", &local);
     (void)buffer_append(ret.text, sizeof(ret.text), "%.*s", (int)digits, fraction);
@@ -106,13 +106,15 @@ static void append_reason(const json_t *event, char text[static TEXT_BYTES])
     const char *detail = json_field_text(event, "detail");
 
     (void)buffer_append(text, TEXT_BYTES, "%s", reason);
-    if (json_field_text(event, "vip") != NULL && node != NULL && strstr(reason, node) == NULL)
+    if (json_field_text(event, "vip") != nullptr && node != nullptr &&
+        strstr(reason, node) == nullptr)
         (void)buffer_append(text, TEXT_BYTES, " (%s)", node);
-    if (detail != NULL && !json_field_is(event, "kind", "service")) /* its reason lists the ports */
+    if (detail != nullptr &&
+        !json_field_is(event, "kind", "service")) /* its reason lists the ports */
         (void)buffer_append(text, TEXT_BYTES, " (%s)", detail);
-    if (error != NULL)
+    if (error != nullptr)
         (void)buffer_append(text, TEXT_BYTES, " (%s)", error);
-    if (mac != NULL)
+    if (mac != nullptr)
         (void)buffer_append(text, TEXT_BYTES, " (%s)", mac);
 }
 
@@ -168,13 +170,13 @@ static void show_event(struct view *view, const json_t *event)
 /* Finds the local daemon's state_dir. Returns false if --socket names another daemon. */
 static bool find_state_dir(const struct invocation *invocation, char ret[static CONF_PATH_MAX + 1])
 {
-    const char *file = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
+    const char *file = invocation->config != nullptr ? invocation->config : CONF_FILE_DEFAULT;
     struct conf *conf = malloc(sizeof(*conf));
     struct conf_error error;
     struct stat status;
     /* Only regular files are read, because a pipe may never end. */
-    const bool is_read = conf != NULL && stat(file, &status) == 0 && S_ISREG(status.st_mode) &&
-                         conf_read_file(file, NULL, conf, &error) == 0;
+    const bool is_read = conf != nullptr && stat(file, &status) == 0 && S_ISREG(status.st_mode) &&
+                         conf_read_file(file, nullptr, conf, &error) == 0;
     const bool is_meant = !invocation->socket_is_given ||
                           (is_read && strcmp(invocation->socket, conf->control_socket) == 0);
 
@@ -221,7 +223,7 @@ static void show_stored(const struct invocation *invocation, struct view *view)
     json_decref(events);
 }
 
-/* Sets `ret` to a new array of the daemon's events, or to NULL if there is no daemon. Returns
+/* Sets `ret` to a new array of the daemon's events, or to nullptr if there is no daemon. Returns
  * false, and fills `error`, unless all of them have arrived. */
 static bool fetch_events(const char *socket, json_t **ret, struct client_error *error)
 {
@@ -229,7 +231,7 @@ static bool fetch_events(const char *socket, json_t **ret, struct client_error *
     json_t *event;
     int result;
 
-    *ret = NULL;
+    *ret = nullptr;
     if (client_open(socket, CONTROL_EVENTS, false, &client, error) != 0)
         return false;
     *ret = json_array();
@@ -245,7 +247,7 @@ static int show_past(const struct invocation *invocation, struct view *view)
     json_t *events;
     const bool is_complete = fetch_events(invocation->socket, &events, &error);
 
-    if (events != NULL)
+    if (events != nullptr)
         show_events(view, events);
     else
         show_stored(invocation, view);
@@ -295,7 +297,7 @@ int events_command(const struct invocation *invocation)
                         .subject_width = SUBJECT_WIDTH_MIN,
                         .json = (invocation->flags & FLAG_JSON) != 0};
 
-    if (invocation->since != NULL)
+    if (invocation->since != nullptr)
         view.since_ms = since_parse_ms(invocation->since, clock_wall_ms());
     else
         view.newest_only = !view.json && isatty(fileno(view.out)) == 1;

@@ -35,7 +35,7 @@ struct notified {
 struct follower {
     const struct invocation *invocation;
     struct notified notified[VIPS_MAX];
-    struct snapshot *facts; /* the latest status, or NULL */
+    struct snapshot *facts; /* the latest status, or nullptr */
     bool has_deferred;      /* a run is deferred; poll, as no event may arrive */
     sigset_t signals;       /* blocked, so that pending runs finish before exiting */
     int signal_fd;
@@ -53,7 +53,7 @@ static void set_addresses(const struct snapshot *facts, const struct snapshot_vi
     for (size_t i = 0; i < json_array_size(list); i++) {
         const char *address = json_string_value(json_array_get(list, i));
 
-        if (address != NULL)
+        if (address != nullptr)
             (void)buffer_append(text, sizeof(text), "%s%.*s", i > 0 ? " " : "",
                                 (int)strcspn(address, "/"), address);
     }
@@ -67,7 +67,7 @@ static _Noreturn void exec_program(const struct follower *follower, const struct
 {
     const struct snapshot *facts = follower->facts;
     const struct invocation *invocation = follower->invocation;
-    char *arguments[OPERANDS_MAX + 1] = {NULL};
+    char *arguments[OPERANDS_MAX + 1] = {nullptr};
 
     for (size_t i = 0; i < invocation->operand_count && i < OPERANDS_MAX; i++)
         arguments[i] = strdup(invocation->operands[i]);
@@ -83,7 +83,7 @@ static _Noreturn void exec_program(const struct follower *follower, const struct
     (void)setenv("VIPGOSSIP_CLUSTER", snapshot_text_or(facts->cluster, ""), 1);
     (void)setenv("VIPGOSSIP_SERVICE", snapshot_text_or(vip->pool_service, ""), 1);
     set_addresses(facts, vip);
-    (void)sigprocmask(SIG_UNBLOCK, &follower->signals, NULL);
+    (void)sigprocmask(SIG_UNBLOCK, &follower->signals, nullptr);
     (void)setpgid(0, 0);
     (void)execv(invocation->operand, arguments);
     cli_error(invocation->streams.err, "cannot run %s: %s", arguments[0], strerror(errno));
@@ -114,7 +114,7 @@ static void run_program(const struct follower *follower, const struct notified *
 {
     struct launch_process program;
 
-    (void)fflush(NULL);
+    (void)fflush(nullptr);
     const int result = launch_fork(&program);
     if (result == 0)
         exec_program(follower, notified, vip, is_lost);
@@ -122,7 +122,7 @@ static void run_program(const struct follower *follower, const struct notified *
         wait_for_program(follower, notified, &program);
 }
 
-/* Returns the VIP's entry, creating it if needed; NULL if the table is full. */
+/* Returns the VIP's entry, creating it if needed; nullptr if the table is full. */
 static struct notified *entry_of(struct follower *follower, const char *vip)
 {
     for (unsigned i = 0; i < VIPS_MAX; i++) {
@@ -133,14 +133,14 @@ static struct notified *entry_of(struct follower *follower, const char *vip)
         if (strcmp(notified->vip, vip) == 0)
             return notified;
     }
-    return NULL;
+    return nullptr;
 }
 
-/* Returns "holding", "standby" or "fault"; NULL during a transition. */
+/* Returns "holding", "standby" or "fault"; nullptr during a transition. */
 static const char *event_of(const struct snapshot_vip *vip)
 {
     if (vip->state == VIP_IS_CLAIMING || vip->state == VIP_IS_RELEASING)
-        return NULL;
+        return nullptr;
     return snapshot_vip_states[vip->state];
 }
 
@@ -158,7 +158,7 @@ static bool is_deferred(const struct follower *follower, struct notified *notifi
     if (snapshot_has(&vip->taken_on, follower->facts->node) && vip->state != VIP_IS_HOLDING) {
         notified->deferred_until_ms = now_ms + DEFER_MS;
         notified->state[0] = '\0'; /* rerun later, as keepalived may stop the service */
-    } else if (vip->holder != NULL) {
+    } else if (vip->holder != nullptr) {
         notified->deferred_until_ms = 0;
     }
     return now_ms < notified->deferred_until_ms ||
@@ -170,13 +170,13 @@ static void update_vip(struct follower *follower, const struct snapshot_vip *vip
     const char *wanted = follower->invocation->vip;
     const char *event = event_of(vip);
     struct notified *notified =
-        wanted == NULL || snapshot_vip_is(vip, wanted) ? entry_of(follower, vip->name) : NULL;
+        wanted == nullptr || snapshot_vip_is(vip, wanted) ? entry_of(follower, vip->name) : nullptr;
 
-    if (notified != NULL && is_deferred(follower, notified, vip)) {
+    if (notified != nullptr && is_deferred(follower, notified, vip)) {
         follower->has_deferred = true;
         return;
     }
-    if (notified == NULL || event == NULL || strcmp(notified->state, event) == 0)
+    if (notified == nullptr || event == nullptr || strcmp(notified->state, event) == 0)
         return;
     (void)snprintf(notified->state, sizeof(notified->state), "%s", event);
     run_program(follower, notified, vip, false);
@@ -187,7 +187,7 @@ static bool refresh_vips(struct follower *follower, struct client_error *error)
 {
     struct snapshot *facts = snapshot_fetch(follower->invocation->socket, error);
 
-    if (facts == NULL)
+    if (facts == nullptr)
         return false;
     snapshot_free(follower->facts);
     follower->has_deferred = false;
@@ -201,12 +201,12 @@ static bool refresh_vips(struct follower *follower, struct client_error *error)
  * once the daemon is gone. */
 static void notify_lost(struct follower *follower)
 {
-    if (follower->facts == NULL)
+    if (follower->facts == nullptr)
         return;
     EACH_CONFIGURED_VIP (vip, follower->facts) {
         struct notified *notified = entry_of(follower, vip->name);
 
-        if (notified == NULL || strcmp(notified->state, "holding") != 0)
+        if (notified == nullptr || strcmp(notified->state, "holding") != 0)
             continue;
         (void)snprintf(notified->state, sizeof(notified->state), "standby");
         run_program(follower, notified, vip, true);
@@ -272,7 +272,7 @@ static void follow(struct follower *follower)
     (void)sigaddset(&follower->signals, SIGTERM);
     follower->signal_fd = signalfd(-1, &follower->signals, SFD_CLOEXEC);
     if (follower->signal_fd >= 0)
-        (void)sigprocmask(SIG_BLOCK, &follower->signals, NULL);
+        (void)sigprocmask(SIG_BLOCK, &follower->signals, nullptr);
     while (!follow_daemon(follower, &error)) {
         notify_lost(follower);
         /* A daemon that is not running will return, but a missing permission needs a person. */
@@ -291,7 +291,7 @@ int follow_command(const struct invocation *invocation)
 {
     struct follower follower = {.invocation = invocation};
 
-    if (invocation->operand == NULL || access(invocation->operand, X_OK) < 0)
+    if (invocation->operand == nullptr || access(invocation->operand, X_OK) < 0)
         return CLI_FAIL(CLI_USAGE, invocation->streams.err,
                         "follow needs an executable program: vipgossip follow /PATH [ARGUMENT...]");
     follow(&follower);

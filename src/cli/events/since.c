@@ -28,15 +28,15 @@ static bool parse_fraction_and_zone(const char *rest, int64_t *ret_ms, long *ret
     struct tm zone = {.tm_sec = 0};
 
     if (*rest == '.') {
-        *ret_ms = (int64_t)(strtod(rest, NULL) * 1000 + 0.5);
+        *ret_ms = (int64_t)(strtod(rest, nullptr) * 1000 + 0.5);
         rest += 1 + strspn(rest + 1, "0123456789");
     }
     *ret_has_zone = *rest != '\0';
     if (*rest == '\0' || strcmp(rest, "Z") == 0)
         return true;
-    const char *end = *rest == '+' || *rest == '-' ? strptime(rest + 1, "%H:%M", &zone) : NULL;
+    const char *end = *rest == '+' || *rest == '-' ? strptime(rest + 1, "%H:%M", &zone) : nullptr;
     *ret_zone_s = (zone.tm_hour * 60L + zone.tm_min) * 60L * (*rest == '-' ? -1 : 1);
-    return end != NULL && *end == '\0';
+    return end != nullptr && *end == '\0';
 }
 
 static int64_t parse_date_ms(const char *text)
@@ -51,7 +51,7 @@ static int64_t parse_date_ms(const char *text)
         long zone_s = 0;
         bool has_zone = false;
 
-        if (rest != NULL && parse_fraction_and_zone(rest, &fraction_ms, &zone_s, &has_zone))
+        if (rest != nullptr && parse_fraction_and_zone(rest, &fraction_ms, &zone_s, &has_zone))
             return ((has_zone ? timegm(&date) : mktime(&date)) - zone_s) * INT64_C(1000) +
                    fraction_ms;
     }
@@ -64,14 +64,14 @@ static int64_t parse_clock_ms(const char *text, int64_t now_ms)
     const time_t now = (time_t)(now_ms / 1000);
     struct tm date;
 
-    if (localtime_r(&now, &date) == NULL)
+    if (localtime_r(&now, &date) == nullptr)
         return -1;
     date.tm_sec = 0;
     date.tm_isdst = -1;
     const char *rest = strptime(text, "%H:%M", &date);
-    if (rest != NULL && *rest == ':')
+    if (rest != nullptr && *rest == ':')
         rest = strptime(rest, ":%S", &date);
-    if (rest == NULL || *rest != '\0')
+    if (rest == nullptr || *rest != '\0')
         return -1;
     struct tm today = date;
     if (mktime(&today) > now)

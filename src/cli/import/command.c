@@ -119,13 +119,13 @@ static void host_add(const struct reading *reading, const char *file, const char
         keyword_refuse_misprints(plan->notes, &expand.tree.root);
     note_braces(plan, &expand.tree);
     if (plan->host_count == HOSTS_MAX)
-        note_refuse(plan->notes, NULL, "the files describe more than %d hosts", HOSTS_MAX);
-    if (root == NULL || note_find_refusal(plan->notes) != NULL)
+        note_refuse(plan->notes, nullptr, "the files describe more than %d hosts", HOSTS_MAX);
+    if (root == nullptr || note_find_refusal(plan->notes) != nullptr)
         return;
     *root = expand.tree.root;
-    for (struct statement *section = root->child; section != NULL; section = section->next)
+    for (struct statement *section = root->child; section != nullptr; section = section->next)
         section->parent = root;
-    if (expand.is_local && plan->local_addresses == NULL)
+    if (expand.is_local && plan->local_addresses == nullptr)
         plan->local_addresses = local_addresses(plan->arena);
     plan->hosts[plan->host_count++] = (struct host){file,
                                                     id,
@@ -175,7 +175,7 @@ static void read_containers(const struct reading *reading, const char *file, con
     const unsigned hosts_before = plan->host_count;
 
     container_read_file(&all, text);
-    if (note_find_refusal(plan->notes) != NULL)
+    if (note_find_refusal(plan->notes) != nullptr)
         return;
     container_hosts_find(&all, reading->count == 1, &hosts);
     for (unsigned i = 0; i < hosts.count; i++)
@@ -201,7 +201,7 @@ static void read_containers(const struct reading *reading, const char *file, con
 /* Skips scripts and compose files, which users often pass along with the configuration. */
 static bool is_not_configuration(struct plan *plan, const char *file, const char *text)
 {
-    const bool is_program = strncmp(text, "#!", 2) == 0 && strstr(text, "vrrp_instance") == NULL;
+    const bool is_program = strncmp(text, "#!", 2) == 0 && strstr(text, "vrrp_instance") == nullptr;
     const bool mounts_conf = container_mounts_conf(plan->arena, text);
 
     if (is_program)
@@ -216,21 +216,21 @@ static bool is_not_configuration(struct plan *plan, const char *file, const char
 static bool find_reader(struct reading *reading, const struct import_file *file)
 {
     reading->own = (struct daemon){0};
-    return file->stream != NULL ||
+    return file->stream != nullptr ||
            own_file_find_reader(file->name,
                                 reading->count == 1 || local_is_keepalived_path(file->name),
                                 &reading->own);
 }
 
-/* Returns NULL, or why the file cannot be read. */
+/* Returns nullptr, or why the file cannot be read. */
 static const char *read_file(struct reading *reading, const struct import_file *file)
 {
     struct arena *arena = reading->plan->arena;
-    const char *error = NULL;
-    const char *bytes = file->stream != NULL ? source_read_stream(arena, file->stream, &error)
-                                             : source_read(arena, file->name, &error);
+    const char *error = nullptr;
+    const char *bytes = file->stream != nullptr ? source_read_stream(arena, file->stream, &error)
+                                                : source_read(arena, file->name, &error);
 
-    if (bytes == NULL)
+    if (bytes == nullptr)
         return error;
     const char *text = source_clean(arena, bytes);
     if (text[strspn(text, " \t\n")] == '\0')
@@ -242,7 +242,7 @@ static const char *read_file(struct reading *reading, const struct import_file *
         read_containers(reading, file->name, text);
     else if (!is_not_configuration(reading->plan, file->name, text))
         read_configuration(reading, file->name, text);
-    return NULL;
+    return nullptr;
 }
 
 /* Fills plan->hosts. Returns false, after a message to `err`, if a file cannot be read. */
@@ -255,9 +255,9 @@ static bool hosts_read(struct reading *reading, const struct import_file *files,
         if (value_is_among(reading->names, (unsigned)i, reading->names[i]))
             continue;
         const char *error = read_file(reading, &files[i]);
-        if (error != NULL)
+        if (error != nullptr)
             return CLI_FAIL(false, err, "%s: %s", files[i].name, error);
-        if ((error = note_find_refusal(reading->plan->notes)) != NULL)
+        if ((error = note_find_refusal(reading->plan->notes)) != nullptr)
             return CLI_FAIL(false, err, "%s", error);
     }
     return true;
@@ -265,12 +265,12 @@ static bool hosts_read(struct reading *reading, const struct import_file *files,
 
 static void note_shared(struct plan *plan, const struct host *a, const struct host *b)
 {
-    for (const struct included *one = a->included; one != NULL; one = one->next) {
+    for (const struct included *one = a->included; one != nullptr; one = one->next) {
         const struct included *other = b->included;
 
-        while (other != NULL && !include_is_same(one->path, &other->path, 1))
+        while (other != nullptr && !include_is_same(one->path, &other->path, 1))
             other = other->next;
-        if (other == NULL)
+        if (other == nullptr)
             continue;
         note_add(plan->notes, REVIEW_AT({one->path, 0}),
                  "This one file was read for two nodes, %s and %s. If each host has its own "
@@ -313,12 +313,12 @@ static void print_notes(const struct notes *notes, enum note_severity severity, 
 {
     if (note_exists(notes, severity))
         cli_error(err, "%s", heading);
-    for (const struct note *one = notes->first; one != NULL; one = one->next) {
+    for (const struct note *one = notes->first; one != nullptr; one = one->next) {
         if (one->severity != severity || one->is_repeated)
             continue;
-        if (one->place.file != NULL && one->place.line > 0)
+        if (one->place.file != nullptr && one->place.line > 0)
             (void)fprintf(err, "  %s:%d: %s\n", one->place.file, one->place.line, one->text);
-        else if (one->place.file != NULL)
+        else if (one->place.file != nullptr)
             (void)fprintf(err, "  %s: %s\n", one->place.file, one->text);
         else
             (void)fprintf(err, "  %s\n", one->text);
@@ -336,7 +336,7 @@ static const char *strip_path(const char *text, const char *path)
 }
 
 /* Loads the generated configuration as the daemon would, and adds the notes that follow from it.
- * Returns the error, or NULL if it loads. */
+ * Returns the error, or nullptr if it loads. */
 static const char *verify_result(struct plan *plan, const char *text, size_t length)
 {
     struct arena *arena = plan->arena;
@@ -344,28 +344,28 @@ static const char *verify_result(struct plan *plan, const char *text, size_t len
     struct conf_error error;
     const int fd = memfd_create("vipgossip.conf", MFD_CLOEXEC);
     const char *path = arena_format(arena, "/proc/self/fd/%d", fd);
-    const char *ret = NULL;
+    const char *ret = nullptr;
 
-    if (conf == NULL || fd < 0 || write(fd, text, length) != (ssize_t)length)
+    if (conf == nullptr || fd < 0 || write(fd, text, length) != (ssize_t)length)
         ret = arena_format(arena, "the result cannot be verified: %s", strerror(errno));
-    else if (conf_read_file(path, NULL, conf, &error) < 0)
+    else if (conf_read_file(path, nullptr, conf, &error) < 0)
         ret = arena_format(arena, "vipgossipd would reject the result, at line %s",
                            strip_path(error.text, path));
     else
-        result_notes_add(plan->notes, conf, plan->local_addresses != NULL);
+        result_notes_add(plan->notes, conf, plan->local_addresses != nullptr);
     if (fd >= 0)
         (void)close(fd);
     free(conf);
     return ret;
 }
 
-/* Prints the result if the daemon would accept it. Returns NULL, or the reason for failure. */
+/* Prints the result if the daemon would accept it. Returns nullptr, or the reason for failure. */
 static const char *print_result(struct plan *plan, FILE *out)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t length = 0;
 
-    if (note_find_refusal(plan->notes) != NULL)
+    if (note_find_refusal(plan->notes) != nullptr)
         return note_find_refusal(plan->notes);
     if (plan->vip_count == 0)
         return "no vrrp_instance with an address was found";
@@ -377,13 +377,13 @@ static const char *print_result(struct plan *plan, FILE *out)
             "different ports",
             VIPS_MAX);
     FILE *stream = open_memstream(&text, &length);
-    if (stream == NULL)
+    if (stream == nullptr)
         return "out of memory";
     plan_write(plan, stream);
     const char *ret = fclose(stream) != 0 ? "out of memory" : verify_result(plan, text, length);
     if (plan->arena->is_full)
         ret = note_find_refusal(plan->notes);
-    if (ret == NULL)
+    if (ret == nullptr)
         (void)fwrite(text, 1, length, out);
     free(text);
     return ret;
@@ -395,7 +395,7 @@ static enum import_result finish(struct plan *plan, FILE *out, FILE *err)
 
     print_notes(plan->notes, NOTE_REVIEW, "differences to review:", err);
     print_notes(plan->notes, NOTE_INFO, "for information:", err);
-    if (failure == NULL)
+    if (failure == nullptr)
         return note_exists(plan->notes, NOTE_REVIEW) ? IMPORT_REVIEW : IMPORT_DONE;
     return CLI_FAIL(IMPORT_FAILED, err, "nothing was converted: %s", failure);
 }
@@ -408,13 +408,13 @@ static enum import_result convert(const struct import_file *files, size_t count,
     struct plan *plan = calloc(1, sizeof(*plan));
     enum import_result ret = IMPORT_FAILED;
 
-    if (plan == NULL)
+    if (plan == nullptr)
         return CLI_FAIL(ret, streams->err, "out of memory");
     plan->arena = &arena;
     plan->notes = &notes;
-    struct reading reading = {.plan = plan, .has_no_operand = own != NULL};
+    struct reading reading = {.plan = plan, .has_no_operand = own != nullptr};
 
-    if (own != NULL)
+    if (own != nullptr)
         reading.own = *own;
     if (hosts_read(&reading, files, count, streams->err)) {
         make_plan(plan);
@@ -428,7 +428,7 @@ static enum import_result convert(const struct import_file *files, size_t count,
 
 enum import_result import_files(const struct import_file *files, size_t count, FILE *out, FILE *err)
 {
-    return convert(files, count, NULL, &(struct cli_streams){.out = out, .err = err});
+    return convert(files, count, nullptr, &(struct cli_streams){.out = out, .err = err});
 }
 
 static enum import_result import_own_file(const struct cli_streams *streams)
@@ -451,7 +451,7 @@ int import_command(const struct invocation *invocation)
         const char *name = invocation->operands[i];
 
         files[i].name = name;
-        files[i].stream = strcmp(name, "-") == 0 ? streams->in : NULL;
+        files[i].stream = strcmp(name, "-") == 0 ? streams->in : nullptr;
     }
     return (int)import_files(files, invocation->operand_count, streams->out, streams->err);
 }

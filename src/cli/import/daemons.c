@@ -63,7 +63,7 @@ static bool is_in_group(long pid, const char *group)
     (void)snprintf(wanted, sizeof(wanted), ":%s", group);
     const char *found = strstr(groups, wanted);
 
-    return group[0] != '\0' && found != NULL && strchr("/\n", found[strlen(wanted)]) != NULL;
+    return group[0] != '\0' && found != nullptr && strchr("/\n", found[strlen(wanted)]) != nullptr;
 }
 
 /* A keepalived with its own network and its own files belongs to a guest of this host. */
@@ -133,18 +133,18 @@ void daemons_visit(daemons_visitor *visit, void *arg)
 static void parse_options(int count, char **words, struct daemon_options *ret)
 {
     static const char letters[] = "-:CPVA:S:b:c:f:i:p:r:s:u:M::g::t::";
-    static const struct option names[] = {{"use-file", required_argument, NULL, 'f'},
-                                          {"config-id", required_argument, NULL, 'i'},
-                                          {"vrrp", no_argument, NULL, 'P'},
-                                          {"check", no_argument, NULL, 'C'},
-                                          {"dont-release-vrrp", no_argument, NULL, 'V'},
+    static const struct option names[] = {{"use-file", required_argument, nullptr, 'f'},
+                                          {"config-id", required_argument, nullptr, 'i'},
+                                          {"vrrp", no_argument, nullptr, 'P'},
+                                          {"check", no_argument, nullptr, 'C'},
+                                          {"dont-release-vrrp", no_argument, nullptr, 'V'},
                                           {0}};
     bool has_vrrp = false;
     bool has_check = false;
     int letter;
 
     optind = 0; /* starts a new scan */
-    while (count > 0 && (letter = getopt_long(count, words, letters, names, NULL)) != -1) {
+    while (count > 0 && (letter = getopt_long(count, words, letters, names, nullptr)) != -1) {
         if (letter == 'f')
             (void)snprintf(ret->file, sizeof(ret->file), "%s", optarg);
         if (letter == 'i')
@@ -167,7 +167,7 @@ void daemons_read_options(const char *root, long pid, struct daemon_options *ret
     running_read_command_line(root, pid, &line);
     const struct proc_path link = running_path(root, pid, "exe");
     const char *program =
-        line.text[0] == '/' ? arena_format(&arena, "%s%s", root, line.text) : NULL;
+        line.text[0] == '/' ? arena_format(&arena, "%s%s", root, line.text) : nullptr;
 
     *ret = (struct daemon_options){0};
     (void)snprintf(ret->root, sizeof(ret->root), "%s", running_find_root(root, pid).text);

@@ -36,11 +36,11 @@ static void consider(void *arg, const struct daemon *daemon)
     struct choice *choice = arg;
 
     if (daemon->rank == 0 || daemon->rank < choice->best->rank ||
-        (choice->path != NULL && !reads(choice, &daemon->options)))
+        (choice->path != nullptr && !reads(choice, &daemon->options)))
         return;
     if (daemon->rank == choice->best->rank) {
         choice->is_ambiguous |=
-            choice->path == NULL || strcmp(daemon->options.id, choice->best->options.id) != 0;
+            choice->path == nullptr || strcmp(daemon->options.id, choice->best->options.id) != 0;
         return;
     }
     *choice->best = *daemon;
@@ -84,7 +84,7 @@ bool own_file_find(FILE *err, struct daemon *ret)
                         ret->options.is_relative
                             ? "was started with a relative path to its configuration"
                             : "reads a file that this host does not have under the same name");
-    default_file_find("", NULL, usual);
+    default_file_find("", nullptr, usual);
     if (!ret->is_in_unit && !daemons_has_file(&ret->options, usual) && has_content(usual))
         return CLI_FAIL(false, err,
                         "keepalived (pid %ld) runs outside keepalived.service and reads %s, but %s "
@@ -107,7 +107,7 @@ bool own_file_find_reader(const char *path, bool may_guess, struct daemon *ret)
 /* Skips the files on the command line, which are read in any case. */
 static const struct included *skip_given(const struct expand *ours, const struct included *one)
 {
-    while (one != NULL && include_is_same(one->path, ours->given, ours->given_count))
+    while (one != nullptr && include_is_same(one->path, ours->given, ours->given_count))
         one = one->next;
     return one;
 }
@@ -134,14 +134,14 @@ void own_file_compare_includes(const struct daemon *own, const struct expand *ou
     const struct included *a = skip_given(ours, ours->included);
     const struct included *b = skip_given(ours, theirs.included);
 
-    while (a != NULL && b != NULL && is_same_file(a->path, b->path)) {
+    while (a != nullptr && b != nullptr && is_same_file(a->path, b->path)) {
         a = skip_given(ours, a->next);
         b = skip_given(ours, b->next);
     }
-    if (a != NULL || b != NULL)
-        note_refuse(ours->notes, NULL,
+    if (a != nullptr || b != nullptr)
+        note_refuse(ours->notes, nullptr,
                     "keepalived (pid %ld) sees other included files than this host, such as %s. "
                     "Copy its files into one directory, for example with 'docker cp', and pass the "
                     "copy, as in 'vipgossip import FILE'",
-                    own->pid, b != NULL ? b->path + strlen(options->root) : a->path);
+                    own->pid, b != nullptr ? b->path + strlen(options->root) : a->path);
 }

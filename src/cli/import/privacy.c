@@ -15,7 +15,7 @@ static bool is_public(const char *path)
     char real[PATH_MAX];
     struct stat status;
 
-    if (realpath(path, real) == NULL || stat(real, &status) < 0 || !S_ISREG(status.st_mode) ||
+    if (realpath(path, real) == nullptr || stat(real, &status) < 0 || !S_ISREG(status.st_mode) ||
         (status.st_mode & S_IROTH) == 0)
         return false;
     for (char *slash = strrchr(real, '/'); slash != real; slash = strrchr(real, '/')) {
@@ -29,10 +29,10 @@ static bool is_public(const char *path)
 static bool is_input_public(const struct plan *plan, const struct import_file *files, size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        if (!is_public(files[i].stream != NULL ? "/dev/stdin" : files[i].name))
+        if (!is_public(files[i].stream != nullptr ? "/dev/stdin" : files[i].name))
             return false;
     for (unsigned i = 0; i < plan->host_count; i++)
-        for (const struct included *one = plan->hosts[i].included; one != NULL; one = one->next)
+        for (const struct included *one = plan->hosts[i].included; one != nullptr; one = one->next)
             if (!is_public(one->path))
                 return false;
     return true;

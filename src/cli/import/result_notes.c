@@ -10,18 +10,18 @@ static void note_circular_checks(struct notes *notes, const struct conf *conf)
 
     for (unsigned i = 0; i < conf->check_count; i++)
         if (conf_circular_find(conf, &conf->checks[i], &circular))
-            note_add(notes, REVIEW_OF(NULL), "%s; %s.", circular.problem, circular.remedy);
+            note_add(notes, REVIEW_OF(nullptr), "%s; %s.", circular.problem, circular.remedy);
 }
 
 static void note_finding(void *arg, const char *problem, const char *remedy)
 {
-    note_add(arg, REVIEW_OF(NULL), "%s. %s.", problem, remedy);
+    note_add(arg, REVIEW_OF(nullptr), "%s. %s.", problem, remedy);
 }
 
 static bool is_on_a_vips_link(const struct host *host, const struct conf *conf)
 {
     for (unsigned i = 0; i < conf->address_count; i++)
-        if (local_find_route(&conf->addresses[i], host->routes, host->route_count) != NULL)
+        if (local_find_route(&conf->addresses[i], host->routes, host->route_count) != nullptr)
             return true;
     return false;
 }

@@ -84,19 +84,19 @@ static const char *find_program(const struct shell_command *command)
     return command->words[i];
 }
 
-/* Returns the name of the function that the command begins to define, or NULL. */
+/* Returns the name of the function that the command begins to define, or nullptr. */
 static const char *find_definition(const struct shell_command *command)
 {
     if (command->count > 1 && strcmp(command->words[0], "function") == 0)
         return command->words[1];
-    return command->is_function ? command->words[0] : NULL;
+    return command->is_function ? command->words[0] : nullptr;
 }
 
 /* Returns how the command changes the nesting of blocks. */
 static int find_step(const struct shell_command *command)
 {
     if (value_is_in("if case do { ", command->words[0]) ||
-        (find_definition(command) != NULL && has_word(command, "{ ")))
+        (find_definition(command) != nullptr && has_word(command, "{ ")))
         return 1;
     return value_is_in("fi esac done } ", command->words[0]) ? -1 : 0;
 }
@@ -156,8 +156,8 @@ static enum effect find_effect(struct search *search, const struct shell_command
 static bool chooses_by_argument(const struct shell_command *command, const char *text)
 {
     if (strcmp(command->words[0], "case") == 0)
-        return strstr(text, "$1") != NULL || strstr(text, "${1") != NULL ||
-               strstr(text, "$3") != NULL;
+        return strstr(text, "$1") != nullptr || strstr(text, "${1") != nullptr ||
+               strstr(text, "$3") != nullptr;
     return has_word(command, "$1 $3 ") && has_word(command, "= == ");
 }
 
@@ -183,7 +183,7 @@ static const struct function *find_function(const struct script *script, const c
     for (unsigned i = 0; i < script->function_count; i++)
         if (strcmp(script->functions[i].name, name) == 0)
             return &script->functions[i];
-    return NULL;
+    return nullptr;
 }
 
 static void read_exit(struct script *script, const struct shell_command *command)
@@ -211,8 +211,8 @@ static bool read_program(struct script *script, const struct shell_command *comm
     search->drains += has_word(command, "drain ") ? 1 : 0;
     script->has_drained |= search->drains != drains;
     const bool fails = strcmp(basename(command->words[0]), "false") == 0 ||
-                       (script->last == EFFECT_KILL && (strstr(script->text, "set -e") != NULL ||
-                                                        strstr(script->text, "sh -e") != NULL));
+                       (script->last == EFFECT_KILL && (strstr(script->text, "set -e") != nullptr ||
+                                                        strstr(script->text, "sh -e") != nullptr));
 
     if (script->has_drained || (fails && search->is_failure_enough)) {
         script->stop_line = 0;
@@ -233,11 +233,11 @@ static void read_body(struct script *script, struct shell shell)
 
     while (!script->is_over && script->depth > outside && shell_read_command(&shell, &command)) {
         const struct function *function = find_function(script, command.words[0]);
-        const int step = find_definition(&command) == NULL ? find_step(&command) : 0;
+        const int step = find_definition(&command) == nullptr ? find_step(&command) : 0;
         bool follows = true;
 
         script->depth += step;
-        if (find_definition(&command) != NULL)
+        if (find_definition(&command) != nullptr)
             define(script, &shell, &command);
         else if (script->stop_line == 0 && chooses_by_argument(&command, script->text))
             follows = false;
@@ -245,7 +245,7 @@ static void read_body(struct script *script, struct shell shell)
             follows = script->stop_line == 0 || script->depth > script->stop_depth;
         else if (value_is_in("exit return ", command.words[0]))
             read_exit(script, &command);
-        else if (function != NULL && script->search->calls++ < CALLS_MAX)
+        else if (function != nullptr && script->search->calls++ < CALLS_MAX)
             read_body(script, function->body);
         else if (step == 0 && !value_is_in("then ( ) ", command.words[0]))
             follows = read_program(script, &command);
@@ -272,8 +272,8 @@ static int find_line(struct search *search, const char *text)
 
 static int find_line_in_file(struct search *search, const char *path)
 {
-    char *text = search->calls++ < CALLS_MAX ? malloc(SCRIPT_BYTES) : NULL;
-    const ssize_t length = text != NULL ? textfile_read(path, 0, text, SCRIPT_BYTES) : -1;
+    char *text = search->calls++ < CALLS_MAX ? malloc(SCRIPT_BYTES) : nullptr;
+    const ssize_t length = text != nullptr ? textfile_read(path, 0, text, SCRIPT_BYTES) : -1;
     const bool is_whole_text =
         length > 0 && (size_t)length < SCRIPT_BYTES - 1 && strlen(text) == (size_t)length;
     const int ret = is_whole_text ? find_line(search, text) : 0;
@@ -305,14 +305,14 @@ static bool examine_file(void *arg, const struct executed_file *file)
     return line == 0;
 }
 
-/* Returns the code of `sh -c CODE`, or NULL. Import's own wrappers only run their arguments. */
+/* Returns the code of `sh -c CODE`, or nullptr. Import's own wrappers only run their arguments. */
 static const char *find_inline_code(const char *const *words)
 {
-    for (; words[0] != NULL && words[1] != NULL && words[2] != NULL; words++)
+    for (; words[0] != nullptr && words[1] != nullptr && words[2] != nullptr; words++)
         if (value_is_in("sh bash dash ", basename(words[0])) && strcmp(words[1], "-c") == 0 &&
-            strstr(words[2], "\"$@\"") == NULL)
+            strstr(words[2], "\"$@\"") == nullptr)
             return words[2];
-    return NULL;
+    return nullptr;
 }
 
 static bool is_weight_enough(const struct conf *conf, const struct conf_check *check,
@@ -328,12 +328,12 @@ static bool accept_check(const struct conf *conf, const struct conf_check *check
                          FILE *err)
 {
     struct finding finding = {.is_failure_enough = is_weight_enough(conf, check, leads)};
-    const char *words[CONF_ARGUMENTS_MAX + 1] = {NULL};
+    const char *words[CONF_ARGUMENTS_MAX + 1] = {nullptr};
 
     (void)conf_arguments(conf, &check->target, words);
     const char *code = find_inline_code(words);
 
-    if (code == NULL)
+    if (code == nullptr)
         (void)executed_visit_possible(words, examine_file, &finding);
     else if (stopper_find_line(code, finding.is_failure_enough) != 0)
         (void)snprintf(finding.place, sizeof(finding.place), "its command in " CONF_FILE_DEFAULT);

@@ -13,7 +13,7 @@ static bool add_members(struct survey *survey, const struct member *members,
 {
     bool ret = false;
 
-    for (const struct member *one = members; one != NULL; one = one->next) {
+    for (const struct member *one = members; one != nullptr; one = one->next) {
         const bool is_vip = one->is_address && conf_has_vip_address(conf, &one->value.ip);
 
         survey->has_vip |= is_vip;
@@ -39,9 +39,9 @@ static void add_instance(struct survey *survey, const struct host *host,
 
 static void add_host(struct survey *survey, const struct host *host, const struct conf *conf)
 {
-    for (const struct instance *one = host->instances; one != NULL; one = one->next)
+    for (const struct instance *one = host->instances; one != nullptr; one = one->next)
         add_instance(survey, host, one, conf);
-    survey->balances = tree_find(host->root->child, "virtual_server") != NULL;
+    survey->balances = tree_find(host->root->child, "virtual_server") != nullptr;
     survey->startup_delay_ms = host->globals.startup_delay_ms;
     survey->delay_after_boot_ms = host->globals.delay_after_boot_ms;
 }
@@ -61,7 +61,7 @@ struct survey survey_keepalived(const struct daemon_options *options, const stru
 
     model_read(&arena, &host);
     add_host(&ret, &host, conf);
-    ret.may_hold_vip |= note_exists(&notes, NOTE_REVIEW) || note_find_refusal(&notes) != NULL;
+    ret.may_hold_vip |= note_exists(&notes, NOTE_REVIEW) || note_find_refusal(&notes) != nullptr;
     arena_clear(&arena);
     return ret;
 }

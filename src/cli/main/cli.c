@@ -46,7 +46,7 @@ static ssize_t write_lines(void *arg, const char *bytes, size_t size)
     const struct redactor *redactor = arg;
     char *text = strndup(bytes, size);
 
-    if (text == NULL)
+    if (text == nullptr)
         return 0;
     for (int i = 1; i < redactor->argc; i++)
         secret_hide_quoted(text, redactor->argv[i]);
@@ -66,9 +66,9 @@ static FILE *open_redactor(struct redactor *redactor)
         has_secret = has_secret || secret_has_any(redactor->argv[i]);
     FILE *stream = has_secret
                        ? fopencookie(redactor, "w", (cookie_io_functions_t){.write = write_lines})
-                       : NULL;
+                       : nullptr;
 
-    if (stream == NULL)
+    if (stream == nullptr)
         return redactor->target;
     setlinebuf(stream); /* so that a token is written in one piece */
     return stream;
@@ -78,7 +78,7 @@ static FILE *open_redactor(struct redactor *redactor)
  * belong to the program that it runs. */
 static void refuse_keys(int argc, char *argv[], struct request *request)
 {
-    if (request->command_name != NULL && strcmp(request->command_name, "follow") == 0)
+    if (request->command_name != nullptr && strcmp(request->command_name, "follow") == 0)
         return;
     for (int i = 1; i < argc; i++)
         if (secret_has_key(argv[i]))
@@ -106,7 +106,7 @@ static void add_allowed_hosts(const char *names, struct request *request)
 static void apply_option(const struct option_row *row, const char *value, struct request *request)
 {
     /* Elsewhere the last value wins, as usual; here it would leave a VIP out. */
-    if (row->flag == FLAG_VIP && request->invocation.vip != NULL &&
+    if (row->flag == FLAG_VIP && request->invocation.vip != nullptr &&
         strcmp(request->invocation.vip, value) != 0)
         (void)snprintf(request->error, sizeof(request->error),
                        "--vip can be given only once: run the command for each VIP");
@@ -149,7 +149,7 @@ static void note_bad_option(int option, const char *word, struct request *reques
 
 static void add_operand(const char *word, struct request *request)
 {
-    if (request->command_name == NULL)
+    if (request->command_name == nullptr)
         request->command_name = word;
     else if (request->invocation.operand_count <= OPERANDS_MAX)
         request->operands[request->invocation.operand_count++] = word;
@@ -160,27 +160,28 @@ static void list_options(struct option longs[static OPTIONS_MAX],
                          char letters[static 2 * OPTIONS_MAX + 3])
 {
     (void)snprintf(letters, 3, "-:");
-    for (size_t i = 0; i + 1 < OPTIONS_MAX && option_rows[i].name != NULL; i++) {
+    for (size_t i = 0; i + 1 < OPTIONS_MAX && option_rows[i].name != nullptr; i++) {
         const struct option_row *row = &option_rows[i];
 
-        longs[i] = (struct option){row->name, row->value != NULL ? required_argument : no_argument,
-                                   NULL, OPTION_ROW + (int)i};
+        longs[i] =
+            (struct option){row->name, row->value != nullptr ? required_argument : no_argument,
+                            nullptr, OPTION_ROW + (int)i};
         if (row->letter != 0)
             (void)buffer_append(letters, 2 * OPTIONS_MAX + 3, "%c%s", row->letter,
-                                row->value != NULL ? ":" : "");
+                                row->value != nullptr ? ":" : "");
     }
 }
 
 static void read_arguments(int argc, char *argv[], struct request *ret)
 {
-    struct option longs[OPTIONS_MAX] = {{NULL, 0, NULL, 0}};
+    struct option longs[OPTIONS_MAX] = {{nullptr, 0, nullptr, 0}};
     char letters[2 * OPTIONS_MAX + 3];
     int option;
 
     list_options(longs, letters);
     opterr = 0; /* errors are printed on the caller's stream */
     optind = 0; /* glibc: restart the scan */
-    while ((option = getopt_long(argc, argv, letters, longs, NULL)) != -1) {
+    while ((option = getopt_long(argc, argv, letters, longs, nullptr)) != -1) {
         const char short_form[] = {'-', (char)option, '\0'};
 
         if (option == OPTION_WORD)
@@ -200,11 +201,11 @@ static void read_arguments(int argc, char *argv[], struct request *ret)
 static bool check_arguments(const struct command *command, const struct request *request, FILE *err)
 {
     const unsigned unknown = request->invocation.flags & ~command->flags & ~FLAGS_COMMON;
-    const size_t operands_max = command->has_many_operands ? OPERANDS_MAX
-                                : command->operand != NULL ? 1
-                                                           : 0;
+    const size_t operands_max = command->has_many_operands    ? OPERANDS_MAX
+                                : command->operand != nullptr ? 1
+                                                              : 0;
 
-    for (const struct option_row *row = option_rows; row->name != NULL; row++)
+    for (const struct option_row *row = option_rows; row->name != nullptr; row++)
         if ((unknown & row->flag) != 0)
             return CLI_FAIL(false, err, "%s has no option --%s; usage: vipgossip %s", command->name,
                             row->name, command->usage);
@@ -216,7 +217,7 @@ static bool check_arguments(const struct command *command, const struct request 
 
 static int failure_code(const struct command *command, enum cli_exit code)
 {
-    return command != NULL && command->is_plugin ? STATUS_UNKNOWN : (int)code;
+    return command != nullptr && command->is_plugin ? STATUS_UNKNOWN : (int)code;
 }
 
 /* Returns `code`, or a failure if the output could not be written. */
@@ -230,11 +231,11 @@ static int flush(int code, const struct command *command, const struct cli_strea
 
 static int run_request(struct request *request, const struct cli_streams *streams)
 {
-    const struct command *command = NULL;
+    const struct command *command = nullptr;
 
-    if (request->command_name != NULL) {
+    if (request->command_name != nullptr) {
         command = commands_find(request->command_name);
-        if (command == NULL)
+        if (command == nullptr)
             return commands_refuse_unknown(request->command_name, streams->err);
     }
     if (request->error[0] != '\0') {
@@ -249,8 +250,8 @@ static int run_request(struct request *request, const struct cli_streams *stream
         commands_print_help(command, streams->out);
         return flush(CLI_DONE, command, streams);
     }
-    if (command == NULL) {
-        commands_print_help(NULL, streams->err);
+    if (command == nullptr) {
+        commands_print_help(nullptr, streams->err);
         return CLI_USAGE;
     }
     if (!check_arguments(command, request, streams->err))

@@ -17,39 +17,42 @@
 #include <unistd.h>
 
 const struct option_row option_rows[] = {
-    {FLAG_JSON, "json", 0, NULL, NULL, "print JSON"},
-    {FLAG_WATCH, "watch", 0, NULL, NULL, "refresh every second, until Ctrl-C"},
-    {FLAG_PERFDATA, "perfdata", 0, NULL, NULL, "append performance data for Icinga and Nagios"},
-    {FLAG_NO_COUNT, "no-count", 0, NULL, NULL, "do not count the connections that bypass egress"},
-    {FLAG_FOLLOW, "follow", 0, NULL, NULL, "keep printing new events, until Ctrl-C"},
+    {FLAG_JSON, "json", 0, nullptr, nullptr, "print JSON"},
+    {FLAG_WATCH, "watch", 0, nullptr, nullptr, "refresh every second, until Ctrl-C"},
+    {FLAG_PERFDATA, "perfdata", 0, nullptr, nullptr,
+     "append performance data for Icinga and Nagios"},
+    {FLAG_NO_COUNT, "no-count", 0, nullptr, nullptr,
+     "do not count the connections that bypass egress"},
+    {FLAG_FOLLOW, "follow", 0, nullptr, nullptr, "keep printing new events, until Ctrl-C"},
     {FLAG_SINCE, "since", 0, "TIME", "10m 1h 1d 03:00", "start at TIME: " SINCE_FORMS},
-    {FLAG_VIP, "vip", 0, "NAME", NULL, "apply to this VIP only"},
+    {FLAG_VIP, "vip", 0, "NAME", nullptr, "apply to this VIP only"},
     {FLAG_WAIT, "wait", 0, "DURATION", "10s 30s 1m 5m", "maximum time to wait"},
-    {FLAG_RELEASE, "release", 0, NULL, NULL, "end the take"},
-    {FLAG_CONFIG, "config", 'c', "FILE", NULL, "configuration file [" CONF_FILE_DEFAULT "]"},
+    {FLAG_RELEASE, "release", 0, nullptr, nullptr, "end the take"},
+    {FLAG_CONFIG, "config", 'c', "FILE", nullptr, "configuration file [" CONF_FILE_DEFAULT "]"},
     {FLAG_FORMAT, "format", 0, "FORMAT", "openmetrics prometheus", "output format [openmetrics]"},
     {FLAG_LISTEN, "listen", 0, "ADDRESS:PORT", "127.0.0.1:9712 0.0.0.0:9712",
      "address to listen on [127.0.0.1:9712]"},
-    {FLAG_ALLOW_HOST, "allow-host", 0, "NAMES", NULL,
+    {FLAG_ALLOW_HOST, "allow-host", 0, "NAMES", nullptr,
      "additional host names to accept, separated by commas"},
-    {FLAG_VERBOSE, "verbose", 0, NULL, NULL, "also list the checks that passed or were skipped"},
-    {FLAG_FORCE, "force", 0, NULL, NULL, "skip the check that all other nodes are ready"},
-    {FLAG_SOCKET, "socket", 0, "PATH", NULL, "control socket [" CONTROL_SOCKET_DEFAULT "]"},
-    {FLAG_HELP, "help", 'h', NULL, NULL, "show this help, or the help for a command"},
-    {FLAG_VERSION, "version", 'V', NULL, NULL, "print the version"},
-    {.name = NULL},
+    {FLAG_VERBOSE, "verbose", 0, nullptr, nullptr,
+     "also list the checks that passed or were skipped"},
+    {FLAG_FORCE, "force", 0, nullptr, nullptr, "skip the check that all other nodes are ready"},
+    {FLAG_SOCKET, "socket", 0, "PATH", nullptr, "control socket [" CONTROL_SOCKET_DEFAULT "]"},
+    {FLAG_HELP, "help", 'h', nullptr, nullptr, "show this help, or the help for a command"},
+    {FLAG_VERSION, "version", 'V', nullptr, nullptr, "print the version"},
+    {.name = nullptr},
 };
 
 const struct option_row *options_find(const char *word)
 {
-    for (const struct option_row *row = option_rows; row->name != NULL; row++) {
+    for (const struct option_row *row = option_rows; row->name != nullptr; row++) {
         const char letter[] = {'-', row->letter, '\0'};
 
         if ((strncmp(word, "--", 2) == 0 && strcmp(word + 2, row->name) == 0) ||
             (letter[1] != '\0' && strcmp(word, letter) == 0))
             return row;
     }
-    return NULL;
+    return nullptr;
 }
 
 int options_summary(const char *help)
@@ -63,15 +66,15 @@ static void print_options(unsigned flags, FILE *out)
 {
     const struct wrap_layout layout = {.indent = 2, .label_width = 23, .columns = HELP_COLUMNS};
 
-    for (const struct option_row *row = option_rows; row->name != NULL; row++) {
+    for (const struct option_row *row = option_rows; row->name != nullptr; row++) {
         const char letter[] = {'-', row->letter, ',', ' ', '\0'};
         char words[40];
 
         if ((flags & row->flag) == 0)
             continue;
         (void)snprintf(words, sizeof(words), "%s--%s%s%s", row->letter != 0 ? letter : "",
-                       row->name, row->value != NULL ? " " : "",
-                       row->value != NULL ? row->value : "");
+                       row->name, row->value != nullptr ? " " : "",
+                       row->value != nullptr ? row->value : "");
         wrap_item(out, layout, words, row->help);
     }
 }
@@ -82,12 +85,12 @@ static void print_options(unsigned flags, FILE *out)
 /* Replaces this process with vipgossip-serve; returns only if that fails. */
 static int serve_command(const struct invocation *invocation)
 {
-    const char *listen = invocation->listen != NULL ? invocation->listen : SERVE_LISTEN;
-    const char *hosts = invocation->allowed_hosts != NULL ? invocation->allowed_hosts : "";
+    const char *listen = invocation->listen != nullptr ? invocation->listen : SERVE_LISTEN;
+    const char *hosts = invocation->allowed_hosts != nullptr ? invocation->allowed_hosts : "";
     char path[4096];
 
     launch_find(SERVE_PROGRAM, path, sizeof(path));
-    (void)execl(path, SERVE_PROGRAM, listen, invocation->socket, hosts, (char *)NULL);
+    (void)execl(path, SERVE_PROGRAM, listen, invocation->socket, hosts, (char *)nullptr);
     return CLI_FAIL(CLI_REFUSED, invocation->streams.err,
                     "cannot start %s: %s; check that vipgossip is fully installed", path,
                     strerror(errno));
@@ -290,7 +293,7 @@ const struct command command_rows[] = {
         .help = "show this help, or the help for one command",
         .operand = "COMMAND",
     },
-    {.name = NULL},
+    {.name = nullptr},
 };
 
 static const char about[] =
@@ -298,17 +301,17 @@ static const char about[] =
 
 const struct command *commands_find(const char *name)
 {
-    for (const struct command *row = command_rows; row->name != NULL; row++)
+    for (const struct command *row = command_rows; row->name != nullptr; row++)
         if (strcmp(row->name, name) == 0)
             return row;
-    return NULL;
+    return nullptr;
 }
 
 int commands_refuse_unknown(const char *name, FILE *err)
 {
     (void)fprintf(err, "vipgossip: unknown command '%s'; the commands are", name);
-    for (const struct command *row = command_rows; row->name != NULL; row++) {
-        const char *before = row == command_rows ? " " : row[1].name != NULL ? ", " : " and ";
+    for (const struct command *row = command_rows; row->name != nullptr; row++) {
+        const char *before = row == command_rows ? " " : row[1].name != nullptr ? ", " : " and ";
         (void)fprintf(err, "%s%s", before, row->name);
     }
     (void)fprintf(err, "\n");
@@ -318,8 +321,8 @@ int commands_refuse_unknown(const char *name, FILE *err)
 static void print_overview(FILE *out)
 {
     (void)fprintf(out, "%s\nUsage: vipgossip [--socket PATH] COMMAND [OPTION ...]\n", about);
-    for (const struct command *row = command_rows; row->name != NULL; row++) {
-        if (row->heading != NULL)
+    for (const struct command *row = command_rows; row->name != nullptr; row++) {
+        if (row->heading != nullptr)
             (void)fprintf(out, "\n%s:\n", row->heading);
         (void)fprintf(out, "  %-9s%.*s\n", row->name, options_summary(row->help), row->help);
     }
@@ -331,22 +334,22 @@ static void print_overview(FILE *out)
 
 void commands_print_help(const struct command *command, FILE *out)
 {
-    if (command == NULL) {
+    if (command == nullptr) {
         print_overview(out);
         return;
     }
     (void)fprintf(out, "Usage: vipgossip %s\n\n%s\n\n", command->usage, command->help);
     print_options(command->flags | FLAG_SOCKET, out);
-    if (command->print_more_help != NULL)
+    if (command->print_more_help != nullptr)
         command->print_more_help(out);
 }
 
 static int help_command(const struct invocation *invocation)
 {
     const char *name = invocation->operand;
-    const struct command *command = name != NULL ? commands_find(name) : NULL;
+    const struct command *command = name != nullptr ? commands_find(name) : nullptr;
 
-    if (name != NULL && command == NULL)
+    if (name != nullptr && command == nullptr)
         return commands_refuse_unknown(name, invocation->streams.err);
     commands_print_help(command, invocation->streams.out);
     return CLI_DONE;

@@ -19,7 +19,7 @@ struct line {
     const struct command *command;
     bool has_command; /* true for an unknown command too */
     const char *socket;
-    const struct option_row *row; /* the option that `word` is the value of, or NULL */
+    const struct option_row *row; /* the option that `word` is the value of, or nullptr */
     const char *word;             /* typed so far */
     const char *before;           /* a prefix such as "--vip=" */
     int before_length;
@@ -34,15 +34,15 @@ static void offer(const struct line *line, const char *word, const char *help, F
 
 static void offer_commands(const struct line *line, FILE *out)
 {
-    for (const struct command *row = command_rows; row->name != NULL; row++)
+    for (const struct command *row = command_rows; row->name != nullptr; row++)
         offer(line, row->name, row->help, out);
 }
 
 static void offer_options(const struct line *line, FILE *out)
 {
-    const unsigned flags = FLAGS_COMMON | (line->command != NULL ? line->command->flags : 0);
+    const unsigned flags = FLAGS_COMMON | (line->command != nullptr ? line->command->flags : 0);
 
-    for (const struct option_row *row = option_rows; row->name != NULL; row++) {
+    for (const struct option_row *row = option_rows; row->name != nullptr; row++) {
         const char letter[] = {'-', row->letter, '\0'};
         char name[40];
 
@@ -71,10 +71,10 @@ static void offer_names(const struct line *line, bool of_vips, FILE *out)
     struct client_error error;
     struct snapshot *facts = snapshot_fetch(line->socket, &error);
 
-    if (facts != NULL && of_vips)
+    if (facts != nullptr && of_vips)
         EACH_VIP (vip, facts)
             offer_name(line, vip->name, vip->holder, out);
-    else if (facts != NULL)
+    else if (facts != nullptr)
         EACH_NODE (node, facts)
             offer_name(line, node->name, snapshot_node_states[node->state], out);
     snapshot_free(facts);
@@ -97,7 +97,7 @@ static void offer_values(const struct line *line, FILE *out)
 {
     const char *value = line->row->value;
 
-    if (line->row->choices != NULL)
+    if (line->row->choices != nullptr)
         offer_choices(line, line->row->choices, out);
     else if (strcmp(value, "NAME") == 0)
         offer_names(line, true, out);
@@ -122,14 +122,14 @@ static void offer_operands(const struct line *line, FILE *out)
 
 static void scan_word(struct line *line, const char *word)
 {
-    if (line->row != NULL) {
+    if (line->row != nullptr) {
         if (line->row->flag == FLAG_SOCKET)
             line->socket = word;
-        line->row = NULL;
+        line->row = nullptr;
     } else if (word[0] == '-') {
         const struct option_row *row = options_find(word);
 
-        line->row = row != NULL && row->value != NULL ? row : NULL;
+        line->row = row != nullptr && row->value != nullptr ? row : nullptr;
     } else if (!line->has_command) {
         line->has_command = true;
         line->command = commands_find(word);
@@ -144,13 +144,13 @@ static void scan_last_word(struct line *line, const char *word)
 
     line->word = word;
     line->before = "";
-    if (line->row != NULL || equals == NULL || strncmp(word, "--", 2) != 0)
+    if (line->row != nullptr || equals == nullptr || strncmp(word, "--", 2) != 0)
         return;
     (void)snprintf(name, sizeof(name), "%.*s", (int)(equals - word), word);
     line->row = options_find(name);
-    if (line->row != NULL && line->row->value == NULL)
-        line->row = NULL;
-    if (line->row != NULL) {
+    if (line->row != nullptr && line->row->value == nullptr)
+        line->row = nullptr;
+    if (line->row != nullptr) {
         line->before = word;
         line->before_length = (int)(equals - word) + 1;
         line->word = equals + 1;
@@ -161,18 +161,18 @@ int complete_print(char *const words[], FILE *out)
 {
     struct line line = {.socket = CONTROL_SOCKET_DEFAULT};
 
-    if (words[0] == NULL)
+    if (words[0] == nullptr)
         return CLI_USAGE;
-    for (; words[1] != NULL; words++)
+    for (; words[1] != nullptr; words++)
         scan_word(&line, words[0]);
     scan_last_word(&line, words[0]);
-    if (line.row != NULL)
+    if (line.row != nullptr)
         offer_values(&line, out);
     else if (line.word[0] == '-')
         offer_options(&line, out);
     else if (!line.has_command)
         offer_commands(&line, out);
-    else if (line.command != NULL && line.command->operand != NULL)
+    else if (line.command != nullptr && line.command->operand != nullptr)
         offer_operands(&line, out);
     return CLI_DONE;
 }

@@ -31,12 +31,12 @@ enum unit {
 struct family {
     const char *name; /* without "vipgossip_" and "_total" */
     const char *help;
-    const char *part; /* nested object that has `key`, or NULL */
+    const char *part; /* nested object that has `key`, or nullptr */
     const char *key;
     enum unit unit;
 };
 
-#define FACT(object, key) NULL, STATUS_KEY(object, key)
+#define FACT(object, key) nullptr, STATUS_KEY(object, key)
 #define COUNTER(key)      STATUS_KEY(top, counters), STATUS_KEY(counters, key)
 
 static const struct family daemon_families[] = {
@@ -203,9 +203,9 @@ static void print_label(FILE *out, const struct label *label, char before)
 static void print_sample(const struct text *text, double value, const struct label *labels)
 {
     (void)fprintf(text->out, "vipgossip_%s%s", text->name, types[text->type].suffix);
-    for (const struct label *label = labels; label->name != NULL; label++)
+    for (const struct label *label = labels; label->name != nullptr; label++)
         print_label(text->out, label, label == labels ? '{' : ',');
-    (void)fprintf(text->out, "%s %.15g\n", labels->name != NULL ? "}" : "", value);
+    (void)fprintf(text->out, "%s %.15g\n", labels->name != nullptr ? "}" : "", value);
 }
 
 /* Converts a value to its base unit. Returns false if the value is unknown. */
@@ -227,11 +227,11 @@ static bool value_of(const json_t *fact, enum unit unit, double *ret)
     return true;
 }
 
-/* Prints the family's sample for one object. Unless `label` is NULL, it is set to its name. */
+/* Prints the family's sample for one object. Unless `label` is nullptr, it is set to its name. */
 static void print_fact(const struct text *text, const struct family *family, const char *label,
                        const json_t *object)
 {
-    const json_t *map = family->part != NULL ? json_object_get(object, family->part) : object;
+    const json_t *map = family->part != nullptr ? json_object_get(object, family->part) : object;
     double value;
 
     if (value_of(json_object_get(map, family->key), family->unit, &value))
@@ -239,15 +239,15 @@ static void print_fact(const struct text *text, const struct family *family, con
 }
 
 /* Prints each family with one sample per element of `list`; `label` is set to the element's name.
- * If `label` is NULL, `list` is a single object instead. */
+ * If `label` is nullptr, `list` is a single object instead. */
 static void print_families(struct text *text, const struct family *families, const char *label,
                            const json_t *list)
 {
-    for (const struct family *family = families; family->name != NULL; family++) {
+    for (const struct family *family = families; family->name != nullptr; family++) {
         print_head(text, family->name, family->unit == UNIT_TOTAL ? TYPE_COUNTER : TYPE_GAUGE,
                    family->help);
-        if (label == NULL)
-            print_fact(text, family, NULL, list);
+        if (label == nullptr)
+            print_fact(text, family, nullptr, list);
         for (size_t i = 0; i < json_array_size(list); i++)
             print_fact(text, family, label, json_array_get(list, i));
     }
@@ -283,7 +283,7 @@ static void print_holders(struct text *text, const struct snapshot *facts)
 {
     print_head(text, "vip_holder", TYPE_GAUGE, "1 for the node that holds the VIP.");
     EACH_VIP (vip, facts)
-        if (vip->holder != NULL)
+        if (vip->holder != nullptr)
             print_sample(text, 1, LABELS({"vip", vip->name}, {"node", vip->holder}));
 }
 
@@ -332,7 +332,7 @@ static void print_pool_sizes(const struct text *text, const struct snapshot *fac
     EACH_CONFIGURED_VIP (first, facts) {
         size_t count = 0;
 
-        if (first->pool == NULL || snapshot_has(&pools, first->pool))
+        if (first->pool == nullptr || snapshot_has(&pools, first->pool))
             continue;
         snapshot_append(&pools, first->pool);
         EACH_CONFIGURED_VIP (vip, facts)
@@ -346,7 +346,7 @@ static void print_pools(struct text *text, const struct snapshot *facts)
 {
     print_head(text, "vip_service", TYPE_INFO, "Service and mapped ports of a pool's address.");
     EACH_VIP (vip, facts)
-        if (vip->pool != NULL && vip->pool_service != NULL)
+        if (vip->pool != nullptr && vip->pool_service != nullptr)
             print_sample(text, 1,
                          LABELS({"vip", vip->name}, {"pool", vip->pool},
                                 {"service", vip->pool_service}, {"ports", pool_ports(vip).text}));
@@ -376,7 +376,7 @@ static void print_daemon(struct text *text, const struct snapshot *facts)
     problems_judge(facts, &problems);
     print_status(text, problems.status);
     problems_deinit(&problems);
-    print_families(text, daemon_families, NULL, facts->json);
+    print_families(text, daemon_families, nullptr, facts->json);
 }
 
 static void print_all(struct text *text, const struct snapshot *facts)
@@ -405,7 +405,7 @@ static void print_all(struct text *text, const struct snapshot *facts)
                 LABELS({"node", node->name}, {"vipgossip_node_state", snapshot_node_states[i]}));
     print_families(text, node_families, "node", json_object_get(facts->json, "nodes"));
     print_families(text, check_families, "check", json_object_get(facts->json, "checks"));
-    print_families(text, counter_families, NULL, facts->json);
+    print_families(text, counter_families, nullptr, facts->json);
     print_head(text, "drops", TYPE_COUNTER, "Dropped packets and records, by reason.");
     EACH_ENTRY (reason, &facts->counters.drops)
         print_sample(text, (double)reason->number, LABELS({"reason", reason->name}));
@@ -416,7 +416,7 @@ void metrics_print(const json_t *json, enum metrics_format format, FILE *out)
     struct snapshot *facts = snapshot_parse(json);
     struct text text = {.out = out, .format = format};
 
-    if (facts != NULL)
+    if (facts != nullptr)
         print_all(&text, facts);
     else /* out of memory */
         print_status(&text, STATUS_UNKNOWN);
@@ -429,7 +429,7 @@ int metrics_command(const struct invocation *invocation)
 {
     const char *name = snapshot_text_or(invocation->format, "openmetrics");
     const bool is_open = strcmp(name, "openmetrics") == 0;
-    json_t *status = NULL;
+    json_t *status = nullptr;
 
     if (!is_open && strcmp(name, "prometheus") != 0)
         return CLI_FAIL(CLI_USAGE, invocation->streams.err,

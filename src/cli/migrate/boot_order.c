@@ -42,10 +42,11 @@
 
 static const struct unit_file file = {UNIT_BOOT_ORDER, BOOT_TARGET};
 
-/* Properties of systemd.unit(5). Each list ends with NULL. */
-static const char *const precedes[] = {"Before", NULL};
-static const char *const starts[] = {"Wants", "Requires", "BindsTo", "Upholds", NULL};
-static const char *const is_started_by[] = {"WantedBy", "RequiredBy", "BoundBy", "UpheldBy", NULL};
+/* Properties of systemd.unit(5). Each list ends with nullptr. */
+static const char *const precedes[] = {"Before", nullptr};
+static const char *const starts[] = {"Wants", "Requires", "BindsTo", "Upholds", nullptr};
+static const char *const is_started_by[] = {"WantedBy", "RequiredBy", "BoundBy", "UpheldBy",
+                                            nullptr};
 
 /* Each set of units is an object whose keys are their names. */
 struct order {
@@ -60,7 +61,7 @@ struct order {
 
 static bool is_in(const json_t *set, const char *name)
 {
-    return json_object_get(set, name) != NULL;
+    return json_object_get(set, name) != nullptr;
 }
 
 /* Returns true if the name is new. */
@@ -78,7 +79,7 @@ static void add_reachable(json_t *set, const char *name, const char *const *keys
         return;
     const struct unit unit = unit_show(name);
 
-    for (const char *const *key = keys; *key != NULL; key++)
+    for (const char *const *key = keys; *key != nullptr; key++)
         EACH_UNIT_WORD (next, unit_get(&unit, *key))
             add_reachable(set, next.text, keys);
     unit_free(unit);
@@ -88,7 +89,7 @@ static void add_reachable(json_t *set, const char *name, const char *const *keys
  * only one that did, as with network-online.target. keepalived itself must not return that way. */
 static bool must_start(const struct order *order, const char *name)
 {
-    for (const char *const *key = starts; *key != NULL; key++)
+    for (const char *const *key = starts; *key != nullptr; key++)
         if (unit_has(&order->keepalived, *key, name))
             return !is_in(order->starters, name);
     return false;
@@ -123,18 +124,18 @@ static void add_predecessors(struct order *order, const struct unit *unit)
     }
 }
 
-/* Returns the text of the unit, which the caller frees, or NULL if memory is short. */
+/* Returns the text of the unit, which the caller frees, or nullptr if memory is short. */
 static char *format_unit(struct order *order)
 {
-    char *ret = NULL;
+    char *ret = nullptr;
     size_t size = 0;
 
     order->later = json_object();
     order->starters = json_object();
     order->seen = json_object();
-    if (order->later != NULL && order->starters != NULL && order->seen != NULL)
+    if (order->later != nullptr && order->starters != nullptr && order->seen != nullptr)
         order->text = open_memstream(&ret, &size);
-    if (order->text != NULL) {
+    if (order->text != nullptr) {
         (void)fputs(UNIT_HEAD, order->text);
         add_reachable(order->later, UNIT_DAEMON, precedes);
         add_reachable(order->later, BOOT_TARGET, precedes);
@@ -154,7 +155,7 @@ static bool write_unit(struct order *order, FILE *out, FILE *err)
 {
     char *text = format_unit(order);
 
-    if (text == NULL)
+    if (text == nullptr)
         return CLI_FAIL(false, err, "out of memory");
     const bool is_needed = order->names[0] != '\0';
     const bool ret = !is_needed || unit_file_add(&file, text, err);

@@ -139,14 +139,14 @@ static bool find_service(long pid, struct unit_word *ret)
     (void)textfile_read(running_path("", pid, "cgroup").text, 0, groups, sizeof(groups));
     char *end = strstr(groups, ".service\n");
 
-    if (end == NULL)
+    if (end == nullptr)
         end = strstr(groups, ".service/"); /* Podman puts a container in a group below its unit */
-    if (end == NULL || strstr(groups, "/user.slice/") != NULL)
+    if (end == nullptr || strstr(groups, "/user.slice/") != nullptr)
         return false;
     end[strlen(".service")] = '\0';
     const char *slash = strrchr(groups, '/');
 
-    return slash != NULL && snprintf(ret->text, sizeof(ret->text), "%s", slash + 1) > 0;
+    return slash != nullptr && snprintf(ret->text, sizeof(ret->text), "%s", slash + 1) > 0;
 }
 
 /* Returns true if the service exists for this process. cron, monit or rc.local may have started
@@ -154,7 +154,7 @@ static bool find_service(long pid, struct unit_word *ret)
 static bool is_main_process(const struct unit *service, long pid)
 {
     return number_leading(unit_get(service, "MainPID"), 10) == pid ||
-           strstr(unit_get(service, "ExecStart"), "keepalived") != NULL;
+           strstr(unit_get(service, "ExecStart"), "keepalived") != nullptr;
 }
 
 /* `disable` has no effect on a generated unit, and `--now` has none on an init script. */
@@ -163,7 +163,7 @@ static struct advice_text advise_disabling(const struct unit *service)
     const struct advice_text name = advice_quote_unit(unit_get(service, "Id"));
     const char *source = unit_find_source(service);
 
-    if (source != NULL)
+    if (source != nullptr)
         return advice_format("Remove the [Install] section from %s, and run 'systemctl "
                              "daemon-reload && systemctl stop %s'",
                              source, name.text);
@@ -208,7 +208,7 @@ bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)
     const struct unit unit = unit_show(name);
     const bool is_untied = ties_allow_stop(&unit, err);
     /* systemctl reports success for a keepalived that it has not started, and leaves it running. */
-    const bool is_in_its_unit = unit.properties == NULL || unit_is_up(&unit) ||
+    const bool is_in_its_unit = unit.properties == nullptr || unit_is_up(&unit) ||
                                 accept_outsider(find_processes(conf).manager, name, err);
     const bool can_hand_over = handover_is_safe(conf, unit_is_up(&unit), err);
 
@@ -227,7 +227,7 @@ bool keepalived_confirm_stop(const char *name, const struct conf *conf, FILE *er
     while ((pid = find_processes(conf).certain) != 0 && !keepalived_is_up(name)) {
         if (clock_now_ms() >= end_ms)
             return accept_outsider(pid, name, err);
-        (void)poll(NULL, 0, POLL_MS);
+        (void)poll(nullptr, 0, POLL_MS);
     }
     return true;
 }
@@ -260,7 +260,7 @@ static bool find_program(const struct unit *unit, struct unit_word *ret)
 
     if (unit_is_init_script(unit))
         return unit_read_setting(unit_get(unit, "SourcePath"), "DAEMON", ret);
-    path = path != NULL ? path + strlen("path=") : "";
+    path = path != nullptr ? path + strlen("path=") : "";
     return unit_next_word(&path, ret);
 }
 
@@ -275,7 +275,7 @@ static bool find_needed_file(const struct unit *unit, struct unit_word *ret)
 
 static bool is_plain_path(const char *path)
 {
-    return path[0] == '/' && strpbrk(path, "$%`") == NULL;
+    return path[0] == '/' && strpbrk(path, "$%`") == nullptr;
 }
 
 static bool unit_can_start(const char *name, const struct unit *unit, FILE *err)
@@ -288,7 +288,7 @@ static bool unit_can_start(const char *name, const struct unit *unit, FILE *err)
         return CLI_FAIL(false, err, "%s is masked.\nRun 'systemctl unmask %s'.", id, name);
     if (unit_has(unit, "LoadState", "not-found"))
         return CLI_FAIL(false, err, "%s does not exist.\nInstall keepalived.", id);
-    if (unit->properties != NULL && !unit_has(unit, "LoadState", "loaded"))
+    if (unit->properties != nullptr && !unit_has(unit, "LoadState", "loaded"))
         return CLI_FAIL(false, err, "systemd cannot load %s.\nSee 'systemctl status %s'.", id,
                         name);
     if (find_program(unit, &path) && is_plain_path(path.text) && access(path.text, X_OK) < 0)
@@ -321,7 +321,7 @@ bool keepalived_has_failed(const char *name, const struct conf *conf)
     const struct processes all = find_processes(conf);
     const bool may_be_starting =
         !all.is_running && !unit_is_init_script(&unit) &&
-        (unit.properties == NULL || unit_has(&unit, "ActiveState", "active"));
+        (unit.properties == nullptr || unit_has(&unit, "ActiveState", "active"));
 
     unit_free(unit);
     return all.manager == 0 && !may_be_starting;

@@ -74,7 +74,7 @@ static bool wait_until(struct migration *self, bool (*predicate)(const struct sn
     while (clock_now_ms() < end_ms) {
         if (migration_refresh_status(self) && predicate(self->facts))
             return true;
-        (void)poll(NULL, 0, POLL_MS);
+        (void)poll(nullptr, 0, POLL_MS);
     }
     return false;
 }
@@ -88,7 +88,7 @@ static bool install_key(const struct migration *self)
 
     if (access(path, F_OK) == 0)
         return true;
-    if (isatty(fileno(self->in)) == 0 && fgets(line, sizeof(line), self->in) != NULL &&
+    if (isatty(fileno(self->in)) == 0 && fgets(line, sizeof(line), self->in) != nullptr &&
         conf_key_parse(line, strcspn(line, "\n"), key) == 0) {
         const int error = file_mode_write_private(path, line);
 
@@ -189,7 +189,7 @@ static bool find_local_addresses(struct migration *self)
 
 static bool is_master(const struct migration *self)
 {
-    return self->copies != 0 || progress_keepalived_holds_here(self->facts, NULL);
+    return self->copies != 0 || progress_keepalived_holds_here(self->facts, nullptr);
 }
 
 /* Adds a VIP to the daemon's saved drain state. Links are refused, because the directory belongs to
@@ -356,26 +356,27 @@ static bool observe(struct migration *self, struct snapshot **before)
 {
     if (!migration_refresh_status(self))
         return false;
-    if (*before != NULL && self->facts->uptime_ms < (*before)->uptime_ms) {
+    if (*before != nullptr && self->facts->uptime_ms < (*before)->uptime_ms) {
         snapshot_free(*before);
-        *before = NULL;
+        *before = nullptr;
     }
-    return progress_is_ready(self->facts) && (*before == NULL || !daemon_is_leaving(self, *before));
+    return progress_is_ready(self->facts) &&
+           (*before == nullptr || !daemon_is_leaving(self, *before));
 }
 
 static bool watch(struct migration *self)
 {
     const struct keepalived_timers timers = keepalived_read_timers(&self->conf);
-    struct snapshot *before = NULL;
+    struct snapshot *before = nullptr;
     enum progress_loss loss = LOSS_NONE;
 
     self->reports_migration = true;
     (void)find_local_addresses(self);
     for (;;) {
         if (observe(self, &before)) {
-            if (before != NULL && loss == LOSS_NONE)
+            if (before != nullptr && loss == LOSS_NONE)
                 loss = progress_find_loss(before, self->facts);
-            if (before != NULL && progress_has_released(before, self->facts)) {
+            if (before != nullptr && progress_has_released(before, self->facts)) {
                 /* keepalived may have moved a VIP meanwhile. */
                 if (self->conf.hook.count > 0)
                     (void)find_local_addresses(self);
@@ -386,7 +387,7 @@ static bool watch(struct migration *self)
             snapshot_free(before);
             before = snapshot_parse(self->facts->json);
         }
-        (void)poll(NULL, 0, is_master(self) ? POLL_MS : IDLE_POLL_MS);
+        (void)poll(nullptr, 0, is_master(self) ? POLL_MS : IDLE_POLL_MS);
     }
     snapshot_free(before);
     if (loss == LOSS_NONE)
@@ -394,7 +395,7 @@ static bool watch(struct migration *self)
     end_drains(self);
     /* The notify scripts run once the migration has ended, so keepalived must be gone by then. */
     while (keepalived_is_stopping(self->keepalived))
-        (void)poll(NULL, 0, IDLE_POLL_MS);
+        (void)poll(nullptr, 0, IDLE_POLL_MS);
     migration_notify(self, CONTROL_MIGRATED);
     return true;
 }
@@ -483,7 +484,7 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
         return CLI_FAIL(CLI_REFUSED, invocation->streams.err,
                         "migrate starts and stops services; run it with sudo");
     struct migration *self = calloc(1, sizeof(*self));
-    if (self == NULL)
+    if (self == nullptr)
         return CLI_REFUSED;
     self->in = invocation->streams.in;
     self->out = invocation->streams.out;
@@ -491,9 +492,9 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
     self->socket = invocation->socket_is_given ? invocation->socket : self->conf.control_socket;
     self->keepalived = unit_choose_keepalived("systemctl");
     self->has_unit = keepalived_has_unit(self->keepalived);
-    self->facts = snapshot_parse(NULL);
-    if (conf_read_file(CONF_FILE_DEFAULT, NULL, &self->conf, &error) == 0)
-        is_done = self->facts != NULL && step(self);
+    self->facts = snapshot_parse(nullptr);
+    if (conf_read_file(CONF_FILE_DEFAULT, nullptr, &self->conf, &error) == 0)
+        is_done = self->facts != nullptr && step(self);
     else
         report_bad_configuration(&error, self->err);
     snapshot_free(self->facts);
@@ -509,7 +510,7 @@ int migrate_command(const struct invocation *invocation)
     } steps[] = {
         {"prepare", prepare}, {"watch", watch}, {"finish", finish}, {"back", rollback_run}};
 
-    for (size_t i = 0; invocation->operand != NULL && i < ARRAY_SIZE(steps); i++)
+    for (size_t i = 0; invocation->operand != nullptr && i < ARRAY_SIZE(steps); i++)
         if (strcmp(steps[i].name, invocation->operand) == 0)
             return run_step(invocation, steps[i].run);
     return CLI_FAIL(CLI_USAGE, invocation->streams.err,

@@ -12,7 +12,7 @@
 
 bool migration_run(const struct migration *self, const char *const *words)
 {
-    (void)fflush(NULL);
+    (void)fflush(nullptr);
     const int result = launch_run(words);
     if (result < 0)
         cli_error(self->err, "cannot run %s: %s", words[0], strerror(-result));
@@ -22,7 +22,7 @@ bool migration_run(const struct migration *self, const char *const *words)
 void migration_notify(const struct migration *self, const char *request)
 {
     struct client_error error;
-    json_t *reply = NULL;
+    json_t *reply = nullptr;
 
     (void)client_query(self->socket, request, &reply, &error);
     json_decref(reply);
@@ -45,9 +45,9 @@ bool migration_refresh_status(struct migration *self)
         migration_notify(self, CONTROL_MIGRATING);
     struct snapshot *facts = snapshot_fetch(self->socket, &error);
 
-    if (facts == NULL)
-        facts = snapshot_parse(NULL);
-    if (facts == NULL)
+    if (facts == nullptr)
+        facts = snapshot_parse(nullptr);
+    if (facts == nullptr)
         return false;
     snapshot_free(self->facts);
     self->facts = facts;
@@ -57,8 +57,8 @@ bool migration_refresh_status(struct migration *self)
 void migration_request_for_other_vips(const struct migration *self, const char *order)
 {
     EACH_VIP (vip, self->facts)
-        if (vip->pool == NULL && !progress_keepalived_holds_here(self->facts, vip) &&
-            (strcmp(order, CONTROL_UNDRAIN) == 0 || vip->holder == NULL))
+        if (vip->pool == nullptr && !progress_keepalived_holds_here(self->facts, vip) &&
+            (strcmp(order, CONTROL_UNDRAIN) == 0 || vip->holder == nullptr))
             send_request(self, order, vip->name);
 }
 

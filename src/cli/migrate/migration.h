@@ -9,7 +9,7 @@
 
 #define DRAIN_FILE "%s/drained" /* %s is state_dir */
 
-#define RUN(self, ...) migration_run(self, (const char *const[]){__VA_ARGS__, NULL})
+#define RUN(self, ...) migration_run(self, (const char *const[]){__VA_ARGS__, nullptr})
 
 struct migration {
     const char *socket;

@@ -42,10 +42,10 @@ static const struct conf_address *find_sender(const struct host *host, const str
         if (one->ifindex == target->link->ifindex &&
             (conf_address_is_link_local_v6(target->address)
                  ? conf_address_is_link_local_v6(&one->address)
-                 : route != NULL && local_find_route(&one->address, route, 1) != NULL))
+                 : route != nullptr && local_find_route(&one->address, route, 1) != nullptr))
             return &one->address;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Lists the addresses to ask for. Returns false if this host has one of the addresses itself. */
@@ -58,12 +58,12 @@ static bool list_targets(const struct host *host, const struct conf *conf, struc
         const struct kernel_link *link = host_find_link(host, host_link_of_vip(host, conf, vip));
 
         for (unsigned i = 0; i < vip->address_count; i++) {
-            struct target target = {&conf->addresses[vip->address_first + i], NULL, link};
+            struct target target = {&conf->addresses[vip->address_first + i], nullptr, link};
 
             if (host_link_of(host, target.address) != 0)
                 return false;
-            if (link != NULL && link->ethernet && !link->isolated &&
-                (target.sender = find_sender(host, &target)) != NULL)
+            if (link != nullptr && link->ethernet && !link->isolated &&
+                (target.sender = find_sender(host, &target)) != nullptr)
                 ret->all[ret->count++] = target;
         }
     }
@@ -126,8 +126,8 @@ static bool stays_unanswered(const struct conf *conf, int fd, struct pollfd list
 
 static bool is_missing_here(const struct conf *conf, int64_t wait_ms)
 {
-    struct pollfd listeners[2] = {{.fd = packet_listen(0, AF_INET, NULL), .events = POLLIN},
-                                  {.fd = packet_listen(0, AF_INET6, NULL), .events = POLLIN}};
+    struct pollfd listeners[2] = {{.fd = packet_listen(0, AF_INET, nullptr), .events = POLLIN},
+                                  {.fd = packet_listen(0, AF_INET6, nullptr), .events = POLLIN}};
     const int fd = packet_open();
     const bool ret = fd >= 0 && listeners[0].fd >= 0 && listeners[1].fd >= 0 &&
                      stays_unanswered(conf, fd, listeners, wait_ms);

@@ -11,13 +11,13 @@ bool progress_is_ready(const struct snapshot *facts)
     EACH_CHECK (check, facts)
         if (check->ok == TRUTH_UNKNOWN)
             return false;
-    return !facts->starting && facts->waits_for == NULL;
+    return !facts->starting && facts->waits_for == nullptr;
 }
 
 bool progress_keepalived_holds_here(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
     EACH_VIP (one, facts)
-        if ((vip == NULL || one == vip) && snapshot_has(&one->taken_on, facts->node))
+        if ((vip == nullptr || one == vip) && snapshot_has(&one->taken_on, facts->node))
             return true;
     return false;
 }
@@ -26,9 +26,9 @@ bool progress_keepalived_holds_here(const struct snapshot *facts, const struct s
  * address this shows as a fault without a kernel error, rather than as a conflict. */
 static bool is_held_outside(const struct snapshot_vip *vip)
 {
-    return vip->taken_on.count == 0 && vip->holder == NULL &&
-           (vip->conflict.is_known || vip->answered_by != NULL ||
-            (vip->state == VIP_IS_FAULT && vip->error == NULL));
+    return vip->taken_on.count == 0 && vip->holder == nullptr &&
+           (vip->conflict.is_known || vip->answered_by != nullptr ||
+            (vip->state == VIP_IS_FAULT && vip->error == nullptr));
 }
 
 bool progress_keepalived_holds(const struct snapshot *facts)
@@ -42,7 +42,7 @@ bool progress_keepalived_holds(const struct snapshot *facts)
 bool progress_has_holders(const struct snapshot *facts)
 {
     EACH_VIP (vip, facts)
-        if (vip->holder == NULL && !pool_lacks_container(vip))
+        if (vip->holder == nullptr && !pool_lacks_container(vip))
             return false;
     return true;
 }
@@ -50,7 +50,7 @@ bool progress_has_holders(const struct snapshot *facts)
 static bool may_be_routed_elsewhere(const struct snapshot *facts, const struct snapshot_vip *vip)
 {
     return conf_is_routed(snapshot_text_or(vip->interface, "")) && vip->taken_on.count == 0 &&
-           vip->holder == NULL && snapshot_has(&snapshot_self(facts)->drained_vips, vip->name);
+           vip->holder == nullptr && snapshot_has(&snapshot_self(facts)->drained_vips, vip->name);
 }
 
 bool progress_awaits_routed(const struct snapshot *facts)
@@ -90,7 +90,7 @@ bool progress_has_released(const struct snapshot *before, const struct snapshot 
     EACH_VIP (vip, now) {
         const struct snapshot_vip *former = snapshot_vip(before, vip->name);
 
-        if (may_be_routed_elsewhere(before, former) && vip->holder != NULL)
+        if (may_be_routed_elsewhere(before, former) && vip->holder != nullptr)
             return true;
         EACH_NODE (node, now)
             if (node->state == NODE_IS_ALIVE && snapshot_has(&former->taken_on, node->name) &&
@@ -106,7 +106,7 @@ bool progress_has_vanished_here(const struct snapshot *before, const struct snap
     const struct snapshot_vip *vip = snapshot_vip(now, name);
 
     return progress_keepalived_holds_here(before, snapshot_vip(before, name)) &&
-           !progress_keepalived_holds_here(now, vip) && vip->holder == NULL;
+           !progress_keepalived_holds_here(now, vip) && vip->holder == nullptr;
 }
 
 enum progress_loss progress_find_loss(const struct snapshot *before, const struct snapshot *now)
@@ -149,8 +149,8 @@ static bool nodes_allow_finish(const struct snapshot *facts, FILE *err)
                     "'vipgossip doctor' if you have.");
 }
 
-/* Returns a failed check of the VIP, or NULL. keepalived is master here, so its own script passes,
- * and a failure means that the check was converted incorrectly. */
+/* Returns a failed check of the VIP, or nullptr. keepalived is master here, so its own script
+ * passes, and a failure means that the check was converted incorrectly. */
 static const struct snapshot_check *failed_check(const struct snapshot *facts,
                                                  const struct snapshot_vip *vip)
 {
@@ -158,16 +158,16 @@ static const struct snapshot_check *failed_check(const struct snapshot *facts,
         if (check->ok == TRUTH_NO && check->weight == 0 &&
             (check->vips.count == 0 || snapshot_has(&check->vips, vip->name)))
             return check;
-    return NULL;
+    return nullptr;
 }
 
 bool progress_allows_finish(const struct snapshot *facts, FILE *err)
 {
     EACH_VIP (vip, facts) {
         const struct snapshot_check *check =
-            progress_keepalived_holds_here(facts, vip) ? failed_check(facts, vip) : NULL;
+            progress_keepalived_holds_here(facts, vip) ? failed_check(facts, vip) : nullptr;
 
-        if (check != NULL)
+        if (check != nullptr)
             return CLI_FAIL(false, err,
                             "check %s fails here although keepalived is master: %s\nFix the check, "
                             "and run 'vipgossip reload'.",

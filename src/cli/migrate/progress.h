@@ -9,7 +9,7 @@
 /* Returns true once the daemon has found its peers and every check has a result. */
 bool progress_is_ready(const struct snapshot *facts);
 
-/* Returns true if keepalived on this host has that VIP, or any VIP if `vip` is NULL. */
+/* Returns true if keepalived on this host has that VIP, or any VIP if `vip` is nullptr. */
 bool progress_keepalived_holds_here(const struct snapshot *facts, const struct snapshot_vip *vip);
 
 /* Returns true if keepalived has a VIP on any host, even one that does not run vipgossipd yet. */

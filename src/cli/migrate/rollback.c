@@ -29,7 +29,7 @@ static bool can_overlap(const struct conf *conf)
 /* Waits, and then returns whether keepalived still runs. */
 static bool keepalived_survives(const struct migration *self, int64_t wait_ms)
 {
-    (void)poll(NULL, 0, wait_ms < INT_MAX ? (int)wait_ms : INT_MAX);
+    (void)poll(nullptr, 0, wait_ms < INT_MAX ? (int)wait_ms : INT_MAX);
     return !keepalived_has_failed(self->keepalived, &self->conf);
 }
 

@@ -17,7 +17,7 @@
 struct dependency {
     const char *key;       /* the setting in the unit that depends on another */
     const char *inverse;   /* the property of that other unit */
-    const char *directory; /* where a link has the effect of the setting, or NULL */
+    const char *directory; /* where a link has the effect of the setting, or nullptr */
     bool passes_stop;      /* the unit stops with the other unit */
     bool starts;           /* the unit starts the other unit */
     bool needs;            /* the unit keeps the other unit up despite StopWhenUnneeded= */
@@ -53,7 +53,7 @@ static bool is_of_type(const struct unit *unit, const char *suffix)
 {
     const char *dot = strrchr(name_of(unit), '.');
 
-    return dot != NULL && strcmp(dot, suffix) == 0;
+    return dot != nullptr && strcmp(dot, suffix) == 0;
 }
 
 static bool is_keepalived(const struct unit *unit)
@@ -83,7 +83,7 @@ static bool find_link(const struct tie *tie, struct unit_word *ret_path)
 {
     struct stat status;
 
-    return tie->dependency->directory != NULL &&
+    return tie->dependency->directory != nullptr &&
            snprintf(ret_path->text, sizeof(ret_path->text), "/etc/systemd/system/%s.%s/%s",
                     name_of(tie->unit), tie->dependency->directory, name_of(tie->needed)) > 0 &&
            lstat(ret_path->text, &status) == 0;
@@ -114,8 +114,8 @@ static struct advice_text advise_edit(const struct unit *unit, const char *key,
 
     if (strncmp(path, GENERATED, strlen(GENERATED)) == 0)
         return advice_format("remove %s from %s= in %s", name_of(listed), key,
-                             source != NULL ? source
-                                            : advice_format("the source of %s", path).text);
+                             source != nullptr ? source
+                                               : advice_format("the source of %s", path).text);
     if (is_local(path))
         return advice_format("remove %s from %s= in %s", name_of(listed), key, path);
     if (strcmp(path, unit_get(unit, "FragmentPath")) == 0)
@@ -298,7 +298,7 @@ void ties_warn(const struct unit *keepalived, FILE *err)
     struct unit_word name;
 
     (void)judge_ties(keepalived, warn_of_dependent, warn_of_needed, err);
-    if (source != NULL && unit_get(keepalived, "WantedBy")[0] != '\0')
+    if (source != nullptr && unit_get(keepalived, "WantedBy")[0] != '\0')
         cli_error(err,
                   "warning: keepalived's unit is generated, so it cannot be disabled, and starts "
                   "at boot even after the migration.\n"

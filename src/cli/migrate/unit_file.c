@@ -32,8 +32,8 @@ static struct paths paths_of(const struct unit_file *file)
 
 static bool reload_systemd(FILE *err)
 {
-    (void)fflush(NULL);
-    return launch_run((const char *const[]){"systemctl", "daemon-reload", NULL}) == 0 ||
+    (void)fflush(nullptr);
+    return launch_run((const char *const[]){"systemctl", "daemon-reload", nullptr}) == 0 ||
            CLI_FAIL(false, err, "'systemctl daemon-reload' has failed");
 }
 

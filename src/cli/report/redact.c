@@ -38,10 +38,10 @@ struct printer {
 /* Adds `text` to the list, unless it is an address or too short to be a secret. */
 static void redact_add(json_t *secrets, const char *text, size_t length)
 {
-    json_t *item = length >= SECRET_MIN ? json_stringn_nocheck(text, length) : NULL;
+    json_t *item = length >= SECRET_MIN ? json_stringn_nocheck(text, length) : nullptr;
     struct conf_address address;
 
-    if (item == NULL)
+    if (item == nullptr)
         return;
     if (conf_address_parse(json_string_value(item), &address))
         json_decref(item);
@@ -53,14 +53,14 @@ void redact_add_environment(json_t *secrets)
 {
     static const char *const words[] = {"KEY", "PASS", "TOKEN", "SECRET", "WEBHOOK"};
 
-    for (char **entry = environ; *entry != NULL; entry++) {
+    for (char **entry = environ; *entry != nullptr; entry++) {
         const char *value = strchr(*entry, '=');
 
-        for (size_t i = 0; value != NULL && i < ARRAY_SIZE(words); i++) {
+        for (size_t i = 0; value != nullptr && i < ARRAY_SIZE(words); i++) {
             const char *found = strstr(*entry, words[i]);
 
             /* A path is not a secret. */
-            if (found != NULL && found < value && value[1] != '/')
+            if (found != nullptr && found < value && value[1] != '/')
                 redact_add(secrets, value + 1, strlen(value + 1));
         }
     }
@@ -85,12 +85,12 @@ static size_t secret_at(const json_t *secrets, const char *text)
 
 char *redact_secrets(const json_t *secrets, const char *text)
 {
-    char *ret = NULL;
+    char *ret = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&ret, &size);
 
-    if (out == NULL)
-        return NULL;
+    if (out == nullptr)
+        return nullptr;
     while (*text != '\0') {
         const size_t length = secret_at(secrets, text);
 
@@ -102,7 +102,7 @@ char *redact_secrets(const json_t *secrets, const char *text)
     }
     if (fclose(out) != 0) {
         free(ret);
-        return NULL;
+        return nullptr;
     }
     secret_hide(ret);
     return ret;
@@ -114,7 +114,7 @@ static size_t blank_length(const char *text)
     uint32_t code = 0;
     const size_t length = utf8_decode(text, &code);
 
-    if (strchr(" \t\r\n", *text) != NULL)
+    if (strchr(" \t\r\n", *text) != nullptr)
         return 1;
     return length > 0 && (conf_is_blank(code) || conf_is_invisible(code)) ? length : 0;
 }
@@ -144,10 +144,10 @@ static bool is_section(const char *word, size_t length)
 /* Finds a key in any section. A test ensures that keys of one name are redacted the same way. */
 static const struct conf_keyword *find_key(const char *word, size_t length)
 {
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (is_name(key->name, word, length))
             return key;
-    return NULL;
+    return nullptr;
 }
 
 static void show(const struct printer *printer, const char *text, size_t length)
@@ -161,12 +161,12 @@ static void hide(struct printer *printer, const char *text, size_t length)
 {
     const char *colon = memchr(text, ':', length);
     const char *equals = memchr(text, '=', length);
-    const char *value = colon != NULL ? colon : equals;
+    const char *value = colon != nullptr ? colon : equals;
 
     if (length == 0)
         return;
     redact_add(printer->secrets, text, length);
-    if (value != NULL) {
+    if (value != nullptr) {
         value += 1 + strspn(value + 1, " ");
         if (value < text + length)
             redact_add(printer->secrets, value, (size_t)(text + length - value));
@@ -177,11 +177,11 @@ static void hide(struct printer *printer, const char *text, size_t length)
 /* Prints "HOST/PATH?" without the path, which may be a token. Without a host, it is a socket's. */
 static void print_location(struct printer *printer, const char *text, size_t length)
 {
-    const bool has_mark = length > 0 && strchr("?#", text[length - 1]) != NULL;
+    const bool has_mark = length > 0 && strchr("?#", text[length - 1]) != nullptr;
     const char *end = text + length - (has_mark ? 1 : 0);
     const char *slash = memchr(text, '/', (size_t)(end - text));
 
-    if (slash == NULL || slash == text || slash + 1 == end) {
+    if (slash == nullptr || slash == text || slash + 1 == end) {
         show(printer, text, length);
         return;
     }
@@ -201,12 +201,12 @@ static void print_url(struct printer *printer, const char *text, size_t length)
     const size_t scheme = strspn(text, KEYWORD_BYTES);
     const char *rest = strncmp(text + scheme, "://", 3) == 0 ? text + scheme + 3 : text;
     const char *at = memrchr(rest, '@', strcspn(rest, "\n"));
-    const char *host = at != NULL ? at : rest;
+    const char *host = at != nullptr ? at : rest;
     const char *mark = rest + strcspn(rest, "?#");
     const char *query = mark < end ? mark + 1 : end;
 
     show(printer, text, (size_t)(rest - text));
-    if (host >= query || memchr(rest, '/', (size_t)(host - rest)) != NULL) {
+    if (host >= query || memchr(rest, '/', (size_t)(host - rest)) != nullptr) {
         hide(printer, rest, (size_t)(end - rest));
         return;
     }
@@ -232,7 +232,7 @@ static void print_program(struct printer *printer, const char *text, size_t leng
  * mistake, and a URL may contain a password. */
 static bool is_plain(const char *text, size_t length)
 {
-    return strcspn(text, "=\"'") >= length && memmem(text, length, "://", 3) == NULL;
+    return strcspn(text, "=\"'") >= length && memmem(text, length, "://", 3) == nullptr;
 }
 
 static void print_value(struct printer *printer, const char *text, size_t length)
@@ -262,11 +262,11 @@ static void print_key(struct printer *printer, const char *text, size_t length)
     const bool has_value = is_followed_by(printer, '=');
     const struct conf_keyword *key = find_key(text, length);
 
-    printer->flags = key != NULL ? key->flags : 0;
+    printer->flags = key != nullptr ? key->flags : 0;
     if (!has_value && is_section(text, length)) {
         show(printer, text, length);
         printer->expected = EXPECTED_NAME;
-    } else if (key != NULL ||
+    } else if (key != nullptr ||
                (has_value && !printer->has_error && strspn(text, KEYWORD_BYTES) == length)) {
         show(printer, text, length);
         printer->expected = EXPECTED_EQUALS;
@@ -316,7 +316,7 @@ static void print_word(struct printer *printer)
     const char *begin = printer->at;
 
     while (*printer->at != '\0' && blank_length(printer->at) == 0 &&
-           strchr(expects_value(printer) ? "{},\"'" : "{}=,\"'", *printer->at) == NULL)
+           strchr(expects_value(printer) ? "{},\"'" : "{}=,\"'", *printer->at) == nullptr)
         printer->at++;
     print_text(printer, begin, (size_t)(printer->at - begin));
 }
@@ -345,7 +345,7 @@ static bool skip_comment(struct printer *printer)
 
     if (strncmp(printer->at, "/*", 2) == 0) {
         end = strstr(printer->at + 2, "*/");
-        end = end != NULL ? end + 2 : printer->at + strlen(printer->at);
+        end = end != nullptr ? end + 2 : printer->at + strlen(printer->at);
         for (; printer->at < end; printer->at++)
             if (*printer->at == '\n')
                 (void)fputc('\n', printer->out);
@@ -372,7 +372,7 @@ void redact_configuration(const char *text, json_t *secrets, FILE *out)
             printer.at += blank;
         } else if (*printer.at == '"' || *printer.at == '\'') {
             print_string(&printer);
-        } else if (strchr("{}=,", *printer.at) != NULL) {
+        } else if (strchr("{}=,", *printer.at) != nullptr) {
             print_punctuation(&printer);
         } else {
             print_word(&printer);
@@ -410,12 +410,12 @@ static size_t quoting_length(const char *error)
 char *redact_errors(const char *text, const char *path)
 {
     const char *name = basename(path);
-    char *ret = NULL;
+    char *ret = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&ret, &size);
 
-    if (out == NULL)
-        return NULL;
+    if (out == nullptr)
+        return nullptr;
     while (*text != '\0') {
         size_t place = location_length(text, name);
 
@@ -431,5 +431,5 @@ char *redact_errors(const char *text, const char *path)
     if (fclose(out) == 0)
         return ret;
     free(ret);
-    return NULL;
+    return nullptr;
 }

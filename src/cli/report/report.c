@@ -40,10 +40,10 @@ static void print_head(FILE *out)
     if (uname(&names) == 0)
         (void)fprintf(out, "host       %s, Linux %s, %s\n", names.nodename, names.release,
                       names.machine);
-    while (file != NULL && fgets(line, sizeof(line), file) != NULL)
+    while (file != nullptr && fgets(line, sizeof(line), file) != nullptr)
         if (strncmp(line, "PRETTY_NAME=", 12) == 0)
             (void)fprintf(out, "system     %s", line + 12);
-    if (file != NULL)
+    if (file != nullptr)
         (void)fclose(file);
 }
 
@@ -111,7 +111,7 @@ static void print_vip(const struct snapshot_node *node, const struct snapshot_vi
     (void)fprintf(out, "  VIP %s: %s; ", name, role_of(vip, node->name));
     if (priority >= 0)
         (void)fprintf(out, "priority %" PRId64 "; ", priority);
-    (void)fprintf(out, "elects %s\n", elects != NULL ? elects : "nobody");
+    (void)fprintf(out, "elects %s\n", elects != nullptr ? elects : "nobody");
 }
 
 static void print_facts(const struct snapshot *facts, FILE *out)
@@ -120,7 +120,7 @@ static void print_facts(const struct snapshot *facts, FILE *out)
         if (node->self)
             continue;
         print_age(node, out);
-        if (node->config_hash == NULL)
+        if (node->config_hash == nullptr)
             continue;
         print_node(node, out);
         EACH_VIP (vip, facts)
@@ -134,7 +134,7 @@ static void print_peers(const char *control_socket, FILE *out)
     struct client_error error = {CLIENT_CLOSED};
     struct snapshot *facts = snapshot_fetch(control_socket, &error);
 
-    if (facts != NULL)
+    if (facts != nullptr)
         print_facts(facts, out);
     else
         (void)fprintf(out, "%s\n", error.text);
@@ -154,7 +154,8 @@ static void print_configuration(const struct invocation *invocation, json_t *sec
     }
     (void)fprintf(out, "%s, without comments:\n\n", path);
     char *text = calloc(1, CONFIGURATION_MAX);
-    const ssize_t length = text != NULL ? textfile_read(path, 0, text, CONFIGURATION_MAX) : -ENOMEM;
+    const ssize_t length =
+        text != nullptr ? textfile_read(path, 0, text, CONFIGURATION_MAX) : -ENOMEM;
 
     if (length < 0)
         (void)fprintf(out, "Cannot read the file: %s\n", strerror((int)-length));
@@ -195,25 +196,25 @@ static void print_all(const struct invocation *invocation, json_t *secrets, FILE
     run(invocation, status_command, FLAG_JSON, out);
 }
 
-/* Returns the redacted report as a new string, or NULL if out of memory. */
+/* Returns the redacted report as a new string, or nullptr if out of memory. */
 static char *build_report(const struct invocation *invocation)
 {
     json_t *secrets = json_array();
     char path[DOCTOR_FILE_BYTES] = CONF_FILE_DEFAULT;
-    char *whole = NULL;
-    char *cut = NULL;
-    char *ret = NULL;
+    char *whole = nullptr;
+    char *cut = nullptr;
+    char *ret = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&whole, &size);
 
     (void)doctor_find_configuration(invocation, path);
     redact_add_environment(secrets);
-    if (out != NULL) {
+    if (out != nullptr) {
         print_all(invocation, secrets, out);
         if (fclose(out) == 0)
             cut = redact_errors(whole, path);
     }
-    if (cut != NULL)
+    if (cut != nullptr)
         ret = redact_secrets(secrets, cut);
     free(cut);
     free(whole);
@@ -226,9 +227,9 @@ int report_command(const struct invocation *invocation)
     char *text = build_report(invocation);
     int error = 0;
 
-    if (text == NULL)
+    if (text == nullptr)
         return CLI_FAIL(CLI_REFUSED, invocation->streams.err, "out of memory");
-    if (invocation->operand != NULL)
+    if (invocation->operand != nullptr)
         error = file_mode_write_private(invocation->operand, text);
     else
         (void)fputs(text, invocation->streams.out);

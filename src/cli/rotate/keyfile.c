@@ -119,7 +119,7 @@ int keyfile_open(const char *path, struct keyfile *ret)
 {
     char real[PATH_MAX];
 
-    if (realpath(path, real) == NULL)
+    if (realpath(path, real) == nullptr)
         return -errno;
     char *name = strrchr(real, '/') + 1;
     (void)snprintf(ret->name, sizeof(ret->name), "%.*s", NAME_MAX, name);

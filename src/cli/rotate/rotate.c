@@ -55,7 +55,7 @@ static bool has_same_keys(const struct keytext *keys, const json_t *answer)
 static bool is_complete(const struct snapshot *facts, const json_t *replies)
 {
     EACH_NODE (node, facts)
-        if (!node->self && peer_is_live(node) && json_field_text(replies, node->name) == NULL)
+        if (!node->self && peer_is_live(node) && json_field_text(replies, node->name) == nullptr)
             return false;
     return true;
 }
@@ -63,7 +63,7 @@ static bool is_complete(const struct snapshot *facts, const json_t *replies)
 /* Sends a request, and adds the probe replies that the daemon has received so far. */
 static int collect_replies(const struct rotation *self, const char *request, json_t *replies)
 {
-    json_t *answer = NULL;
+    json_t *answer = nullptr;
     int code = query_daemon(&self->invocation, request, &answer);
 
     if (code == CLI_DONE && !has_same_keys(&self->before, answer)) {
@@ -103,23 +103,23 @@ static bool is_ready(const struct rotation *self, enum peers_need need,
     const char *name = node->name;
     const char *uses = json_field_text(replies, name);
 
-    if (uses == NULL && !peer_is_live(node))
+    if (uses == nullptr && !peer_is_live(node))
         cli_error(err,
                   "%s is down or unreachable, and could not rejoin afterwards\n"
                   "  Fix: bring it back or remove it from the cluster; or use --force, and copy "
                   "the key file to it before it starts",
                   name);
-    else if (uses == NULL && peer_path(node) != PEER_PATH_BOTH)
+    else if (uses == nullptr && peer_path(node) != PEER_PATH_BOTH)
         cli_error(err,
                   "cannot probe the key of %s without a direct path to it\n"
                   "  Fix: repair the path, or use --force if %s has completed the previous phase",
                   name, name);
-    else if (uses == NULL && need == PEERS_ACCEPT_SECOND)
+    else if (uses == nullptr && need == PEERS_ACCEPT_SECOND)
         cli_error(err,
                   "%s did not reply to probes with the new key\n"
                   "  Fix: run 'vipgossip rotate add' on %s, with the same key as here",
                   name, name);
-    else if (uses == NULL)
+    else if (uses == nullptr)
         cli_error(err,
                   "%s did not reply to probes, so its key is unknown\n"
                   "  Fix: see 'vipgossip status', or use --force if it has switched",
@@ -226,10 +226,10 @@ static const struct phase *find_phase(const char *name)
     static const struct phase phases[] = {
         {"add", plan_add}, {"switch", plan_switch}, {"remove", plan_remove}};
 
-    for (size_t i = 0; name != NULL && i < ARRAY_SIZE(phases); i++)
+    for (size_t i = 0; name != nullptr && i < ARRAY_SIZE(phases); i++)
         if (strcmp(phases[i].name, name) == 0)
             return &phases[i];
-    return NULL;
+    return nullptr;
 }
 
 static int read_new_key(struct rotation *self)
@@ -254,7 +254,7 @@ static int find_daemon(struct rotation *self)
     char path[DOCTOR_FILE_BYTES];
     struct conf_error error;
     const bool is_file = doctor_find_configuration(&self->invocation, path);
-    const bool is_read = is_file && reader_read(path, NULL, &self->conf, &error) == 0;
+    const bool is_read = is_file && reader_read(path, nullptr, &self->conf, &error) == 0;
 
     if (is_read && !self->invocation.socket_is_given)
         self->invocation.socket = self->conf.control_socket;
@@ -388,7 +388,7 @@ int rotate_command(const struct invocation *invocation)
     struct rotation self = {.invocation = *invocation};
 
     /* The message does not quote the operand, which could be a key. */
-    if (phase == NULL || invocation->operand_count > 1)
+    if (phase == nullptr || invocation->operand_count > 1)
         return CLI_FAIL(CLI_USAGE, invocation->streams.err,
                         "rotate takes one argument: add, switch or remove; 'add' reads the new "
                         "key from standard input");

@@ -29,7 +29,7 @@ struct walk {
 
 static bool is_trusted(uid_t uid, const struct passwd *user)
 {
-    return uid == 0 || (user != NULL && uid == user->pw_uid);
+    return uid == 0 || (user != nullptr && uid == user->pw_uid);
 }
 
 /* Returns whether the ACL lets an untrusted user or group write. An unreadable ACL counts as
@@ -61,7 +61,7 @@ static bool others_may_write(const char *path, const struct stat *status, const 
         return true;
     /* With an ACL the group bits are its mask, which limits every entry. */
     return (status->st_mode & S_IWGRP) != 0 &&
-           (user == NULL || status->st_gid != 0 || acl_lets_others_write(path, user));
+           (user == nullptr || status->st_gid != 0 || acl_lets_others_write(path, user));
 }
 
 /* Returns whether an untrusted user could modify this path component. A sticky directory may be
@@ -78,7 +78,7 @@ static void strip_last_component(char *path)
 {
     char *slash = strrchr(path, '/');
 
-    if (slash != NULL)
+    if (slash != nullptr)
         *slash = '\0';
 }
 
@@ -137,7 +137,7 @@ bool protection_check_path(const char *path, const struct passwd *user, char ret
     struct stat status;
 
     (void)snprintf(ret, PATH_MAX, "%s", path);
-    if ((path[0] != '/' && getcwd(directory, sizeof(directory)) == NULL) ||
+    if ((path[0] != '/' && getcwd(directory, sizeof(directory)) == nullptr) ||
         snprintf(walk.rest, sizeof(walk.rest), "%s/%s", directory, path) >= (int)sizeof(walk.rest))
         return false;
     (void)snprintf(ret, PATH_MAX, "/");

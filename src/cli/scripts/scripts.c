@@ -42,12 +42,12 @@ static bool load(struct server *server)
     struct conf_error error;
     char part[PATH_MAX];
 
-    if (!protection_check_path(server->path, NULL, part))
+    if (!protection_check_path(server->path, nullptr, part))
         return CLI_FAIL(
             false, server->log,
             "%s must exist and be writable by root only; run 'chown root %s; chmod go-w %s'", part,
             part, part);
-    if (conf_read_file(server->path, NULL, &server->conf, &error) == 0)
+    if (conf_read_file(server->path, nullptr, &server->conf, &error) == 0)
         return true;
     return CLI_FAIL(false, server->log, "%s", error.text);
 }
@@ -70,7 +70,7 @@ static bool become_user(const char *name)
 {
     const struct passwd *user = getpwnam(name);
 
-    return user != NULL && initgroups(name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 &&
+    return user != nullptr && initgroups(name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 &&
            setuid(user->pw_uid) == 0;
 }
 
@@ -129,8 +129,8 @@ static void serve(struct server *server, int client)
     char bytes[SCRIPT_REQUEST_BYTES];
     struct script_request request;
     struct script_reply reply = {.code = SCRIPT_NOT_RUN};
-    bool *has_started =
-        mmap(NULL, sizeof(*has_started), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    bool *has_started = mmap(nullptr, sizeof(*has_started), PROT_READ | PROT_WRITE,
+                             MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
     (void)poll(&(struct pollfd){.fd = client, .events = POLLIN}, 1, REQUEST_WAIT_MS);
     const ssize_t length = recv(client, bytes, sizeof(bytes), MSG_DONTWAIT | MSG_TRUNC);
@@ -162,11 +162,11 @@ static int accept_all(struct server *server)
     unsigned running = 0;
 
     for (;;) {
-        const int client = accept4(STDIN_FILENO, NULL, NULL, SOCK_CLOEXEC);
+        const int client = accept4(STDIN_FILENO, nullptr, nullptr, SOCK_CLOEXEC);
 
         if (client < 0 && errno != EINTR && errno != ECONNABORTED)
             break;
-        while (running > 0 && waitpid(-1, NULL, running < REQUESTS_MAX ? WNOHANG : 0) > 0)
+        while (running > 0 && waitpid(-1, nullptr, running < REQUESTS_MAX ? WNOHANG : 0) > 0)
             running--;
         if (client < 0)
             continue;
@@ -198,9 +198,9 @@ int scripts_command(const struct invocation *invocation)
         return CLI_FAIL(CLI_USAGE, invocation->streams.err,
                         "systemd starts this command; run '" SCRIPT_ENABLE "'");
     struct server *server = calloc(1, sizeof(*server));
-    if (server == NULL)
+    if (server == nullptr)
         return CLI_REFUSED;
-    server->path = invocation->config != NULL ? invocation->config : CONF_FILE_DEFAULT;
+    server->path = invocation->config != nullptr ? invocation->config : CONF_FILE_DEFAULT;
     server->log = invocation->streams.err;
     (void)load(server); /* on failure no command is allowed; each request retries the load */
     (void)fcntl(STDIN_FILENO, F_SETFL, 0); /* systemd passes a non-blocking socket */

@@ -26,11 +26,11 @@ static void hash_between(const char *open, const char *close, char text[static H
     unsigned char hash[crypto_hash_sha256_BYTES];
 
     text[0] = '\0';
-    if (from == NULL)
+    if (from == nullptr)
         return;
     from += strlen(open);
     to = memmem(from, (size_t)(end - from), close, strlen(close));
-    if (to == NULL)
+    if (to == nullptr)
         return;
     (void)crypto_hash_sha256(hash, from, (unsigned long long)(to - from));
     (void)sodium_bin2base64(text, HASH_TEXT, hash, sizeof(hash), sodium_base64_VARIANT_ORIGINAL);
@@ -78,7 +78,7 @@ static ssize_t read_events(void *arg, uint64_t position, char *buffer, size_t si
         memcpy(buffer, KEEPALIVE, strlen(KEEPALIVE));
         used = strlen(KEEPALIVE);
     }
-    while (used < size && upstream_event(upstream, client->event) != NULL)
+    while (used < size && upstream_event(upstream, client->event) != nullptr)
         copy_event(client, &used, buffer, size);
     if (used == 0)
         client_suspend(client);
@@ -94,7 +94,7 @@ static struct MHD_Response *stream_events(struct http_client *client)
     client->written_ms = uv_now(client->server->loop) - KEEPALIVE_MS; /* keepalive is due now */
     client->event = upstream_first_event(&client->server->upstream);
     return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_BYTES, read_events, client,
-                                             NULL);
+                                             nullptr);
 }
 
 /* --- routes --- */
@@ -107,7 +107,7 @@ static const char *const metrics_types[] = {
     [METRICS_PROMETHEUS] = "text/plain; version=0.0.4; charset=utf-8",
 };
 
-/* Queues and releases the response. NULL (out of memory) closes the connection. */
+/* Queues and releases the response. nullptr (out of memory) closes the connection. */
 static enum MHD_Result send_response(struct http_client *client, unsigned code, const char *type,
                                      struct MHD_Response *response)
 {
@@ -120,7 +120,7 @@ static enum MHD_Result send_response(struct http_client *client, unsigned code, 
         {"Cross-Origin-Resource-Policy", "same-origin"},
     };
 
-    if (response == NULL)
+    if (response == nullptr)
         return MHD_NO;
     (void)MHD_add_response_header(response, "Content-Type", type);
     for (size_t i = 0; i < ARRAY_SIZE(headers); i++)
@@ -137,11 +137,11 @@ static enum MHD_Result send_response(struct http_client *client, unsigned code, 
 static enum MHD_Result send_text(struct http_client *client, unsigned code, const char *type,
                                  char *text)
 {
-    struct MHD_Response *response = NULL;
+    struct MHD_Response *response = nullptr;
 
-    if (text != NULL)
+    if (text != nullptr)
         response = MHD_create_response_from_buffer(strlen(text), text, MHD_RESPMEM_MUST_FREE);
-    if (text != NULL && response == NULL)
+    if (text != nullptr && response == nullptr)
         free(text);
     return send_response(client, code, type, response);
 }
@@ -185,7 +185,7 @@ static enum MHD_Result answer_page(struct http_client *client)
                    "connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; "
                    "frame-ancestors 'none'; require-trusted-types-for 'script'",
                    script, style);
-    if (response != NULL)
+    if (response != nullptr)
         (void)MHD_add_response_header(response, "Content-Security-Policy", policy);
     return send_response(client, MHD_HTTP_OK, "text/html; charset=utf-8", response);
 }
@@ -213,17 +213,17 @@ static enum MHD_Result answer_status(struct http_client *client)
 
 static char *metrics_text(const json_t *facts, enum metrics_format format)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
 
-    if (out == NULL)
-        return NULL;
+    if (out == nullptr)
+        return nullptr;
     metrics_print(facts, format, out);
     if (fclose(out) == 0)
         return text;
     free(text);
-    return NULL;
+    return nullptr;
 }
 
 static enum MHD_Result answer_metrics(struct http_client *client)
@@ -279,8 +279,8 @@ static enum MHD_Result refuse_if_invalid(struct http_client *client, const char 
     if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0)
         return refuse(client, MHD_HTTP_METHOD_NOT_ALLOWED,
                       "this server is read-only: only GET and HEAD are allowed\n");
-    if ((length != NULL && strcmp(length, "0") != 0) ||
-        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Transfer-Encoding") != NULL)
+    if ((length != nullptr && strcmp(length, "0") != 0) ||
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Transfer-Encoding") != nullptr)
         return refuse(client, MHD_HTTP_BAD_REQUEST, "a request must not have a body\n");
     return MHD_YES;
 }
@@ -296,9 +296,9 @@ enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, 
     (void)version;
     (void)upload;
     (void)upload_size;
-    if (client == NULL)
+    if (client == nullptr)
         return MHD_NO;
-    if (*context == NULL) { /* first call for this request: only the headers have arrived */
+    if (*context == nullptr) { /* first call for this request: only the headers have arrived */
         *context = client;
         client->requested_ms = uv_now(client->server->loop);
         return refuse_if_invalid(client, method);

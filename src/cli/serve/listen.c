@@ -19,16 +19,16 @@ static bool split(const char *text, char *host, size_t size, const char **port)
     const char *begin = bracket ? text + 1 : text;
     const char *end = bracket ? strchr(text, ']') : strchr(text, ':');
 
-    if (bracket && end == NULL)
+    if (bracket && end == nullptr)
         return false;
-    if (end == NULL || (!bracket && strchr(end + 1, ':') != NULL))
+    if (end == nullptr || (!bracket && strchr(end + 1, ':') != nullptr))
         end = text + strlen(text);
     if ((size_t)(end - begin) >= size)
         return false;
     memcpy(host, begin, (size_t)(end - begin));
     host[end - begin] = '\0';
     end += bracket ? 1 : 0;
-    *port = end[0] == ':' ? end + 1 : NULL;
+    *port = end[0] == ':' ? end + 1 : nullptr;
     return end[0] == '\0' || end[0] == ':';
 }
 
@@ -40,7 +40,7 @@ bool listen_parse(const char *text, union endpoint *ret)
     struct conf_address address;
 
     if (!split(text, host, sizeof(host), &port_text) ||
-        (port_text != NULL &&
+        (port_text != nullptr &&
          (strlen(port_text) > strlen("65535") || !number_parse(port_text, UINT16_MAX, &port))) ||
         !conf_address_parse(strcmp(host, "localhost") == 0 ? "127.0.0.1" : host, &address))
         return false;

@@ -69,7 +69,7 @@ static int confine_server(void)
                                       .is_server = true};
 
     sandbox_forbid_dumps();
-    sandbox_try_forbid_files(NULL, "server");
+    sandbox_try_forbid_files(nullptr, "server");
     const int result = sandbox_filter_calls(&list);
     return result == -ENOSYS ? 0 : result;
 }
@@ -90,7 +90,7 @@ static int watch_signals(uv_loop_t *loop, uv_poll_t *poll)
     (void)sigemptyset(&signals);
     (void)sigaddset(&signals, SIGTERM);
     (void)sigaddset(&signals, SIGINT);
-    (void)sigprocmask(SIG_BLOCK, &signals, NULL);
+    (void)sigprocmask(SIG_BLOCK, &signals, nullptr);
     const int fd = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
     if (fd < 0 || uv_poll_init(loop, poll, fd) != 0)
         return -1;
@@ -104,7 +104,7 @@ static int run(uv_loop_t *loop, int fd, const char *socket, const struct request
     if (watch_signals(loop, &signals) != 0)
         return CLI_REFUSED;
     struct server *server = server_open(loop, fd, socket, names);
-    if (server == NULL)
+    if (server == nullptr)
         return CLI_REFUSED;
     const int error = confine_server();
     if (error < 0) {
@@ -113,7 +113,7 @@ static int run(uv_loop_t *loop, int fd, const char *socket, const struct request
     }
     (void)uv_run(loop, UV_RUN_DEFAULT);
     server_close(server);
-    uv_close((uv_handle_t *)&signals, NULL);
+    uv_close((uv_handle_t *)&signals, nullptr);
     (void)uv_run(loop, UV_RUN_DEFAULT);
     free(server);
     return CLI_DONE;

@@ -51,15 +51,15 @@ static void add_aliases(struct request_names *names, const char *host)
 {
     const struct hostent *entry;
 
-    while ((entry = gethostent()) != NULL) {
+    while ((entry = gethostent()) != nullptr) {
         bool is_ours = is_name_of_host(entry->h_name, host);
 
-        for (char **alias = entry->h_aliases; *alias != NULL; alias++)
+        for (char **alias = entry->h_aliases; *alias != nullptr; alias++)
             is_ours = is_ours || is_name_of_host(*alias, host);
         if (!is_ours)
             continue;
         add_name(names, entry->h_name, "");
-        for (char **alias = entry->h_aliases; *alias != NULL; alias++)
+        for (char **alias = entry->h_aliases; *alias != nullptr; alias++)
             add_name(names, *alias, "");
     }
     endhostent();
@@ -78,7 +78,7 @@ void request_names_find(struct request_names *ret)
     add_aliases(ret, host);
     if (res_ninit(&resolver) != 0)
         return;
-    for (size_t i = 0; i < MAXDNSRCH && resolver.dnsrch[i] != NULL; i++)
+    for (size_t i = 0; i < MAXDNSRCH && resolver.dnsrch[i] != nullptr; i++)
         add_name(ret, host, resolver.dnsrch[i]);
     res_nclose(&resolver);
 }
@@ -86,9 +86,9 @@ void request_names_find(struct request_names *ret)
 /* Returns the length of the name or address, without the port. */
 static size_t name_length(const char *host)
 {
-    const char *end = host[0] == '[' ? strchr(host, ']') : NULL;
+    const char *end = host[0] == '[' ? strchr(host, ']') : nullptr;
 
-    return end != NULL ? (size_t)(end - host) + 1 : strcspn(host, ":");
+    return end != nullptr ? (size_t)(end - host) + 1 : strcspn(host, ":");
 }
 
 static bool is_port(const char *text)
@@ -102,7 +102,7 @@ bool request_host_is_allowed(const char *host, const struct request_names *names
     struct in6_addr bytes;
     char name[256];
 
-    if (host == NULL)
+    if (host == nullptr)
         return true;
     const size_t length = name_length(host);
     if (length == 0 || length >= sizeof(name) || !is_port(host + length))
@@ -123,10 +123,10 @@ bool request_host_is_allowed(const char *host, const struct request_names *names
 
 bool request_is_same_origin(const char *origin, const char *host)
 {
-    if (origin == NULL)
+    if (origin == nullptr)
         return true;
     const char *rest = strstr(origin, "://");
-    return rest != NULL && host != NULL && strcasecmp(rest + 3, host) == 0;
+    return rest != nullptr && host != nullptr && strcasecmp(rest + 3, host) == 0;
 }
 
 /* Returns the weight ("q=0.5") of a media type in the header, or -1 if it is not listed. */
@@ -138,7 +138,7 @@ static double weight_of(const char *accept, const char *type)
         accept += strspn(accept, " \t");
         if (strncasecmp(accept, type, strlen(type)) == 0) {
             q = strstr(accept, "q=");
-            return q != NULL && q < accept + strcspn(accept, ",") ? strtod(q + 2, NULL) : 1;
+            return q != nullptr && q < accept + strcspn(accept, ",") ? strtod(q + 2, nullptr) : 1;
         }
         accept += strcspn(accept, ",");
         accept += accept[0] == ',' ? 1 : 0;
@@ -148,7 +148,7 @@ static double weight_of(const char *accept, const char *type)
 
 enum metrics_format request_format(const char *accept)
 {
-    if (accept == NULL)
+    if (accept == nullptr)
         return METRICS_PROMETHEUS;
     const double open = weight_of(accept, "application/openmetrics-text");
     return open > 0 && open >= weight_of(accept, "text/plain") ? METRICS_OPENMETRICS

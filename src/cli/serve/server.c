@@ -51,7 +51,7 @@ void client_suspend(struct http_client *client)
 
 static void client_resume(struct http_client *client)
 {
-    if (client->connection == NULL || !client->is_suspended)
+    if (client->connection == nullptr || !client->is_suspended)
         return;
     client->is_suspended = false;
     MHD_resume_connection(client->connection);
@@ -62,16 +62,16 @@ unsigned client_followers(const struct server *server)
     unsigned count = 0;
 
     for (size_t i = 0; i < CLIENTS_MAX; i++)
-        count += server->clients[i].connection != NULL && server->clients[i].follows ? 1 : 0;
+        count += server->clients[i].connection != nullptr && server->clients[i].follows ? 1 : 0;
     return count;
 }
 
 static struct http_client *find_slot(struct server *server)
 {
     for (size_t i = 0; i < CLIENTS_MAX; i++)
-        if (server->clients[i].connection == NULL)
+        if (server->clients[i].connection == nullptr)
             return &server->clients[i];
-    return NULL;
+    return nullptr;
 }
 
 static void disconnect(struct http_client *client)
@@ -90,7 +90,7 @@ static void on_connection(void *arg, struct MHD_Connection *connection, void **c
 
     if (what == MHD_CONNECTION_NOTIFY_STARTED) {
         client = find_slot(server);
-        if (client == NULL)
+        if (client == nullptr)
             return; /* answer_request() will close it */
         *client = (struct http_client){
             .server = server,
@@ -100,8 +100,8 @@ static void on_connection(void *arg, struct MHD_Connection *connection, void **c
             .since_ms = uv_now(server->loop),
         };
         *context = client;
-    } else if (client != NULL) {
-        client->connection = NULL;
+    } else if (client != nullptr) {
+        client->connection = nullptr;
         if (client->follows && client_followers(server) == 0)
             upstream_unfollow(&server->upstream);
     }
@@ -120,23 +120,23 @@ static void on_upstream_changed(void *arg)
 /* If no slot is free, evicts the client that has spent the longest time sending its request. */
 static bool make_room(struct server *server)
 {
-    struct http_client *slow = NULL;
+    struct http_client *slow = nullptr;
 
-    if (find_slot(server) != NULL)
+    if (find_slot(server) != nullptr)
         return true;
     for (size_t i = 0; i < CLIENTS_MAX; i++) {
         struct http_client *client = &server->clients[i];
 
         if (!client->is_answered && !client->is_suspended &&
             uv_now(server->loop) - client->since_ms >= EVICT_AFTER_MS &&
-            (slow == NULL || client->since_ms < slow->since_ms))
+            (slow == nullptr || client->since_ms < slow->since_ms))
             slow = client;
     }
-    if (slow == NULL)
+    if (slow == nullptr)
         return false;
     disconnect(slow);
     run_http(server);
-    return find_slot(server) != NULL;
+    return find_slot(server) != nullptr;
 }
 
 /* Sends a 503 and closes the connection without waiting for the client. */
@@ -203,7 +203,7 @@ static void on_sweep(uv_timer_t *timer)
     struct server *server = timer->data;
 
     for (size_t i = 0; i < CLIENTS_MAX; i++)
-        if (server->clients[i].connection != NULL)
+        if (server->clients[i].connection != nullptr)
             sweep_client(&server->clients[i], uv_now(server->loop));
     /* Subscribe again if necessary, so that event streams survive a restart of the daemon. */
     if (client_followers(server) > 0)
@@ -247,9 +247,9 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
 {
     struct server *server = calloc(1, sizeof(*server));
 
-    if (server == NULL) {
+    if (server == nullptr) {
         log_error("out of memory");
-        return NULL;
+        return nullptr;
     }
     server->loop = loop;
     server->listener = fd;
@@ -259,12 +259,13 @@ struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
     server->names = *names;
     server->http = MHD_start_daemon(
         MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_ERROR_LOG, 0,
-        NULL, NULL, answer_request, server, MHD_OPTION_EXTERNAL_LOGGER, log_http_error, NULL,
-        MHD_OPTION_CONNECTION_LIMIT, (unsigned)CLIENTS_MAX, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-        CLIENT_MEMORY, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server, MHD_OPTION_END);
-    if (server->http == NULL || watch(server) != 0) {
+        nullptr, nullptr, answer_request, server, MHD_OPTION_EXTERNAL_LOGGER, log_http_error,
+        nullptr, MHD_OPTION_CONNECTION_LIMIT, (unsigned)CLIENTS_MAX,
+        MHD_OPTION_CONNECTION_MEMORY_LIMIT, CLIENT_MEMORY, MHD_OPTION_NOTIFY_CONNECTION,
+        on_connection, server, MHD_OPTION_END);
+    if (server->http == nullptr || watch(server) != 0) {
         log_error("cannot start the HTTP server: %s", strerror(errno));
-        return NULL; /* no cleanup, as the program exits */
+        return nullptr; /* no cleanup, as the program exits */
     }
     return server;
 }
@@ -276,12 +277,12 @@ void server_close(struct server *server)
         (uv_handle_t *)&server->http_timer, (uv_handle_t *)&server->sweep};
 
     for (size_t i = 0; i < CLIENTS_MAX; i++)
-        if (server->clients[i].connection != NULL)
+        if (server->clients[i].connection != nullptr)
             disconnect(&server->clients[i]);
     (void)MHD_run(server->http);
     MHD_stop_daemon(server->http);
     upstream_close(&server->upstream);
     for (size_t i = 0; i < ARRAY_SIZE(handles); i++)
-        uv_close(handles[i], NULL);
+        uv_close(handles[i], nullptr);
     (void)close(server->listener);
 }

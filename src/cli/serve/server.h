@@ -24,7 +24,7 @@
 
 struct http_client {
     struct server *server;
-    struct MHD_Connection *connection; /* NULL if the slot is free */
+    struct MHD_Connection *connection; /* nullptr if the slot is free */
     int fd;
     uint64_t since_ms;
     uint64_t requested_ms; /* when the request headers arrived */
@@ -57,8 +57,8 @@ unsigned client_followers(const struct server *server);
 
 /*
  * Serves the data of the daemon at `socket` while `loop` runs, to requests whose Host header
- * matches `names`. Takes ownership of the listening socket `fd`. Logs an error and returns NULL on
- * failure.
+ * matches `names`. Takes ownership of the listening socket `fd`. Logs an error and returns nullptr
+ * on failure.
  */
 struct server *server_open(uv_loop_t *loop, int fd, const char *socket,
                            const struct request_names *names);

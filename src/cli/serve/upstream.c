@@ -37,12 +37,12 @@ static void on_closed(uv_handle_t *handle)
     free(exchange);
 }
 
-/* Closes `*exchange`, which may be NULL, without any further callback. */
+/* Closes `*exchange`, which may be nullptr, without any further callback. */
 static void exchange_stop(struct exchange **exchange)
 {
-    if (*exchange != NULL)
+    if (*exchange != nullptr)
         uv_close((uv_handle_t *)&(*exchange)->poll, on_closed);
-    *exchange = NULL;
+    *exchange = nullptr;
 }
 
 static void on_readable(uv_poll_t *poll, int status, int events)
@@ -86,16 +86,16 @@ static void describe_connect_error(struct upstream_failure *ret, const char *soc
                         socket);
 }
 
-/* Sends a request for the callbacks in `plan`. Returns NULL and `why` if that fails. */
+/* Sends a request for the callbacks in `plan`. Returns nullptr and `why` if that fails. */
 static struct exchange *exchange_start(struct exchange plan, const char *request,
                                        struct upstream_failure *why)
 {
     const struct upstream *upstream = plan.upstream;
     const int result =
         client_connect(upstream->socket, request, SOCK_NONBLOCK, &plan.client) ? 0 : -errno;
-    struct exchange *exchange = result == 0 ? malloc(sizeof(*exchange)) : NULL;
+    struct exchange *exchange = result == 0 ? malloc(sizeof(*exchange)) : nullptr;
 
-    if (exchange != NULL) {
+    if (exchange != nullptr) {
         *exchange = plan;
         if (uv_poll_init(upstream->loop, &exchange->poll, plan.client.fd) == 0) {
             exchange->poll.data = exchange;
@@ -107,7 +107,7 @@ static struct exchange *exchange_start(struct exchange plan, const char *request
         client_close(&plan.client);
     free(exchange);
     describe_connect_error(why, upstream->socket, result < 0 ? -result : ENOMEM);
-    return NULL;
+    return nullptr;
 }
 
 /* --- status and events --- */
@@ -149,7 +149,7 @@ static void on_facts(struct upstream *upstream, json_t *facts)
 static void on_status_failed(struct upstream *upstream, const char *why)
 {
     describe(&upstream->error, why, ADVICE_READ_LOG);
-    set_facts(upstream, NULL);
+    set_facts(upstream, nullptr);
 }
 
 static void on_timeout(uv_timer_t *timer)
@@ -158,19 +158,19 @@ static void on_timeout(uv_timer_t *timer)
 
     describe(&upstream->error, "vipgossipd is not responding: it hangs or is frozen",
              ADVICE_RESTART);
-    set_facts(upstream, NULL);
+    set_facts(upstream, nullptr);
 }
 
 enum upstream_state upstream_get_status(struct upstream *upstream, uint64_t requested_ms)
 {
     const struct exchange plan = {.upstream = upstream, .value = on_facts, .end = on_status_failed};
 
-    if (upstream->status != NULL)
+    if (upstream->status != nullptr)
         return UPSTREAM_WAITING;
     if (upstream->updated_ms != 0 && upstream->updated_ms + FRESH_MS > requested_ms)
-        return upstream->facts != NULL ? UPSTREAM_READY : UPSTREAM_LOST;
+        return upstream->facts != nullptr ? UPSTREAM_READY : UPSTREAM_LOST;
     upstream->status = exchange_start(plan, CONTROL_STATUS, &upstream->error);
-    if (upstream->status == NULL)
+    if (upstream->status == nullptr)
         return UPSTREAM_LOST;
     (void)uv_timer_start(&upstream->timeout, on_timeout, WAIT_MS, 0);
     return UPSTREAM_WAITING;
@@ -186,7 +186,7 @@ const char *upstream_event(const struct upstream *upstream, uint64_t number)
 {
     return number >= upstream_first_event(upstream) && number < upstream->event_count
                ? upstream->events[number % UPSTREAM_EVENTS_MAX]
-               : NULL;
+               : nullptr;
 }
 
 /* Returns true if the event is already buffered. The daemon replays its stored events to each new
@@ -214,7 +214,7 @@ static void on_event(struct upstream *upstream, json_t *event)
     char **place = &upstream->events[upstream->event_count % UPSTREAM_EVENTS_MAX];
 
     json_decref(event);
-    if (line == NULL || strlen(line) >= UPSTREAM_EVENT_BYTES || is_known(upstream, line)) {
+    if (line == nullptr || strlen(line) >= UPSTREAM_EVENT_BYTES || is_known(upstream, line)) {
         free(line);
         return;
     }
@@ -236,12 +236,12 @@ bool upstream_follow(struct upstream *upstream)
 {
     const struct exchange plan = {.upstream = upstream, .value = on_event, .end = on_events_failed};
 
-    if (upstream->follower == NULL &&
+    if (upstream->follower == nullptr &&
         (upstream->tried_ms == 0 || uv_now(upstream->loop) - upstream->tried_ms >= RETRY_MS)) {
         upstream->follower = exchange_start(plan, CONTROL_EVENTS_FOLLOW, &upstream->events_error);
-        upstream->tried_ms = upstream->follower == NULL ? uv_now(upstream->loop) : 0;
+        upstream->tried_ms = upstream->follower == nullptr ? uv_now(upstream->loop) : 0;
     }
-    return upstream->follower != NULL;
+    return upstream->follower != nullptr;
 }
 
 void upstream_unfollow(struct upstream *upstream)
@@ -253,7 +253,7 @@ void upstream_close(struct upstream *upstream)
 {
     upstream_unfollow(upstream);
     exchange_stop(&upstream->status);
-    uv_close((uv_handle_t *)&upstream->timeout, NULL);
+    uv_close((uv_handle_t *)&upstream->timeout, nullptr);
     json_decref(upstream->facts);
     for (size_t i = 0; i < UPSTREAM_EVENTS_MAX; i++)
         free(upstream->events[i]);

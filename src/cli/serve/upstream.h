@@ -35,8 +35,8 @@ struct upstream {
     void *arg;
 
     uv_timer_t timeout;
-    struct exchange *status; /* the request in progress, or NULL */
-    json_t *facts;           /* the status with its problems; NULL if the last request failed */
+    struct exchange *status; /* the request in progress, or nullptr */
+    json_t *facts;           /* the status with its problems; nullptr if the last request failed */
     uint64_t updated_ms;     /* loop time when the last request ended, or 0 */
     struct upstream_failure error;
 
@@ -62,7 +62,8 @@ void upstream_unfollow(struct upstream *upstream);
 
 void upstream_close(struct upstream *upstream);
 
-/* Returns an event as a line of JSON, or NULL if it has been overwritten or has not arrived yet. */
+/* Returns an event as a line of JSON, or nullptr if it has been overwritten or has not arrived yet.
+ */
 const char *upstream_event(const struct upstream *upstream, uint64_t number);
 
 /* Returns the number of the oldest buffered event. */

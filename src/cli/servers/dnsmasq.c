@@ -25,11 +25,12 @@
 
 struct server {
     const struct review *review;
-    const char *name; /* NULL until a process is found */
+    const char *name; /* nullptr until a process is found */
     struct dnsmasq_options options;
 };
 
-/* Returns an address of this host, other than a VIP, whose network contains `address`; or NULL. */
+/* Returns an address of this host, other than a VIP, whose network contains `address`; or nullptr.
+ */
 static const struct kernel_address *find_own(const struct review *review,
                                              const struct conf_address *address)
 {
@@ -40,7 +41,7 @@ static const struct kernel_address *find_own(const struct review *review,
             !conf_has_vip_address(review->conf, &own->address))
             return own;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* --- DHCP --- */
@@ -52,7 +53,7 @@ static bool listens_on_vip_only(const struct server *server, const struct conf_a
     const struct dnsmasq_options *options = &server->options;
     const struct kernel_link *link = host_find_link(server->review->host, own->ifindex);
 
-    if (link != NULL && dnsmasq_options_have_interface(options, link->name))
+    if (link != nullptr && dnsmasq_options_have_interface(options, link->name))
         return false;
     return dnsmasq_options_have_address(options, vip) &&
            !dnsmasq_options_have_address(options, &own->address);
@@ -64,7 +65,7 @@ static bool review_ipv4(const struct server *server, const struct dnsmasq_range 
 {
     static const struct conf_address ones = {.family = AF_INET, .bytes = {255, 255, 255, 255}};
     const struct kernel_address *own = find_own(server->review, vip);
-    const unsigned prefix = own != NULL ? own->address.prefix : vip->prefix;
+    const unsigned prefix = own != nullptr ? own->address.prefix : vip->prefix;
     const struct conf_address netmask = conf_network_bound(ones, prefix, false);
     struct conf_address end;
     char problem[REVIEW_TEXT_MAX];
@@ -72,7 +73,7 @@ static bool review_ipv4(const struct server *server, const struct dnsmasq_range 
 
     if (range->has_netmask || !conf_same_network(&range->start, vip, prefix))
         return false;
-    if (own != NULL && !listens_on_vip_only(server, vip, own))
+    if (own != nullptr && !listens_on_vip_only(server, vip, own))
         return false;
     /* dnsmasq refuses to start if the range does not fit into the network of its netmask. */
     if (conf_address_parse(range->end, &end) && !conf_same_network(&end, vip, prefix))
@@ -108,7 +109,7 @@ static bool review_ipv6(const struct server *server, const struct dnsmasq_range 
     char problem[REVIEW_TEXT_MAX];
     char remedy[REVIEW_TEXT_MAX];
 
-    if (!is_range_of(range, vip, interface) || find_own(server->review, vip) != NULL)
+    if (!is_range_of(range, vip, interface) || find_own(server->review, vip) != nullptr)
         return false;
     (void)snprintf(problem, sizeof(problem),
                    "%s will not advertise the prefix of the VIP %s or give DHCPv6 leases there, "
@@ -169,7 +170,7 @@ static void find_targets(const struct review *review, struct targets *ret)
                                                  ? host_find_link_named(host, vip->interface)
                                                  : host_find_link(host, routed);
 
-            if (link != NULL)
+            if (link != nullptr)
                 ret->all[ret->count++] = (struct target){address, link->name};
         }
     }
@@ -185,7 +186,7 @@ static bool opens_network(const struct review *review, const struct targets *tar
         if (conf_same_network(other->address, vip, other->address->prefix))
             return false;
     return vip->prefix < conf_address_bits(vip) && !conf_address_is_link_local_v6(vip) &&
-           !conf_is_routed(target->interface) && find_own(review, vip) == NULL;
+           !conf_is_routed(target->interface) && find_own(review, vip) == nullptr;
 }
 
 /* The first remedy admits exactly the clients that keepalived's VIP did. */
@@ -227,7 +228,7 @@ static bool is_label_of(const struct host *host, const char *pattern, const stru
         if (one->label[0] == '\0' || fnmatch(pattern, one->label, 0) != 0)
             continue;
         if (conf_address_equal(&one->address, target->address))
-            return host_find_link_named(host, one->label) == NULL;
+            return host_find_link_named(host, one->label) == nullptr;
         is_in_use = true;
     }
     return !is_in_use && strncmp(pattern, target->interface, length) == 0 && pattern[length] == ':';
@@ -310,11 +311,11 @@ static void review_process(void *arg, long pid, const char *name)
 
 void dnsmasq_review(const struct review *review)
 {
-    static const char *const names[] = {"dnsmasq", "pihole-FTL", NULL};
+    static const char *const names[] = {"dnsmasq", "pihole-FTL", nullptr};
     struct server server = {.review = review};
 
     running_each_process(review->root, names, review_process, &server);
-    if (server.name != NULL)
+    if (server.name != nullptr)
         return;
     /* A standby may start dnsmasq only when it gets the VIP. */
     server.name = "dnsmasq";

@@ -47,7 +47,7 @@ static char *trim(char *text)
     static const char padding[] = " \t\"";
     size_t length = strlen(text);
 
-    while (length > 0 && strchr(padding, text[length - 1]) != NULL)
+    while (length > 0 && strchr(padding, text[length - 1]) != nullptr)
         text[--length] = '\0';
     return text + strspn(text, padding);
 }
@@ -198,9 +198,9 @@ static void add_directory(struct reader *reader, const struct fields *fields)
 
     locate(reader, field_at(fields, 0), directory);
     DIR *listing = opendir(directory);
-    if (listing == NULL)
+    if (listing == nullptr)
         return;
-    while ((entry = readdir(listing)) != NULL) {
+    while ((entry = readdir(listing)) != nullptr) {
         (void)snprintf(path, sizeof(path), "%s/%s", field_at(fields, 0), entry->d_name);
         if (is_included(entry->d_name, fields))
             queue_file(reader, path);
@@ -225,20 +225,20 @@ static const struct known_option {
     {"conf-dir", '7', true, add_directory},
 };
 
-/* Finds an option by its name, or by its letter if `name` is NULL. */
+/* Finds an option by its name, or by its letter if `name` is nullptr. */
 static const struct known_option *find_option(const char *name, char letter)
 {
     for (size_t i = 0; i < ARRAY_SIZE(known); i++)
-        if (name != NULL ? strcmp(known[i].name, name) == 0 : known[i].letter == letter)
+        if (name != nullptr ? strcmp(known[i].name, name) == 0 : known[i].letter == letter)
             return &known[i];
-    return NULL;
+    return nullptr;
 }
 
 static void apply_option(struct reader *reader, const struct known_option *option, char *value)
 {
     struct fields fields = {0};
 
-    while (value != NULL && fields.count < FIELDS_MAX)
+    while (value != nullptr && fields.count < FIELDS_MAX)
         fields.all[fields.count++] = trim(strsep(&value, ","));
     option->add(reader, &fields);
 }
@@ -250,7 +250,7 @@ static void read_line(struct reader *reader, char *line)
     line[strcspn(line, "#\r\n")] = '\0';
     const struct known_option *option = find_option(trim(strsep(&line, "=")), 0);
 
-    if (option != NULL && (line != NULL || !option->needs_value))
+    if (option != nullptr && (line != nullptr || !option->needs_value))
         apply_option(reader, option, line);
 }
 
@@ -265,9 +265,9 @@ static void read_file(struct reader *reader, const char *name)
     if (stat(path, &status) < 0 || !S_ISREG(status.st_mode) || status.st_size == 0)
         return;
     FILE *file = fopen(path, "re");
-    if (file == NULL)
+    if (file == nullptr)
         return;
-    while (ftell(file) < FILE_BYTES_MAX && fgets(line, sizeof(line), file) != NULL)
+    while (ftell(file) < FILE_BYTES_MAX && fgets(line, sizeof(line), file) != nullptr)
         read_line(reader, line);
     (void)fclose(file);
 }
@@ -282,25 +282,27 @@ static void read_queued_files(struct reader *reader)
 static const struct known_option *read_argument(struct reader *reader, char *word)
 {
     if (word[0] != '-' || word[1] == '\0')
-        return NULL;
+        return nullptr;
     const bool is_long = word[1] == '-';
     char *value = word + 2;
-    const struct known_option *option = find_option(is_long ? strsep(&value, "=") : NULL, word[1]);
+    const struct known_option *option =
+        find_option(is_long ? strsep(&value, "=") : nullptr, word[1]);
 
-    if (option == NULL || (value == NULL && option->needs_value) || (!is_long && value[0] == '\0'))
+    if (option == nullptr || (value == nullptr && option->needs_value) ||
+        (!is_long && value[0] == '\0'))
         return option;
     apply_option(reader, option, value);
-    return NULL;
+    return nullptr;
 }
 
 static void read_command_line(struct reader *reader, const char *root, long pid)
 {
-    const struct known_option *pending = NULL;
+    const struct known_option *pending = nullptr;
     struct command_line line;
 
     running_read_command_line(root, pid, &line);
-    for (char **word = line.words; *word != NULL; word++) {
-        if (pending != NULL && **word != '-')
+    for (char **word = line.words; *word != nullptr; word++) {
+        if (pending != nullptr && **word != '-')
             apply_option(reader, pending, *word);
         pending = read_argument(reader, *word);
     }

@@ -47,7 +47,7 @@ int64_t running_read_status(const char *root, long pid, const char *key, unsigne
     (void)textfile_read(running_path(root, pid, "status").text, 0, text, sizeof(text));
     const char *line = strstr(text, key);
 
-    return line != NULL ? number_leading(line + strlen(key), base) : -1;
+    return line != nullptr ? number_leading(line + strlen(key), base) : -1;
 }
 
 void running_read_command_line(const char *root, long pid, struct command_line *ret)
@@ -59,7 +59,7 @@ void running_read_command_line(const char *root, long pid, struct command_line *
     for (ssize_t at = 0; at < length && count + 1 < ARRAY_SIZE(ret->words);
          at += (ssize_t)strlen(ret->text + at) + 1)
         ret->words[count++] = ret->text + at;
-    ret->words[count] = NULL;
+    ret->words[count] = nullptr;
     ret->count = (int)count;
 }
 
@@ -99,7 +99,7 @@ static bool is_dead(const char *root, long pid)
 
     (void)textfile_read(running_path(root, pid, "status").text, 0, text, sizeof(text));
     const char *state = strstr(text, "State:\t");
-    return state != NULL && strchr("ZX", state[strlen("State:\t")]) != NULL;
+    return state != nullptr && strchr("ZX", state[strlen("State:\t")]) != nullptr;
 }
 
 struct search {
@@ -143,7 +143,7 @@ static bool visit_if_named(void *arg, const char *number)
 
     (void)textfile_read(running_path(search->root, pid, "comm").text, 0, name, sizeof(name));
     name[strcspn(name, "\n")] = '\0';
-    for (const char *const *wanted = search->names; *wanted != NULL; wanted++)
+    for (const char *const *wanted = search->names; *wanted != nullptr; wanted++)
         if (is_wanted(search->root, pid, name, *wanted) && !is_dead(search->root, pid) &&
             running_shares_network(search->root, pid))
             search->visit(search->arg, pid, *wanted);
@@ -205,9 +205,9 @@ bool running_each_socket(const char *root, uint8_t family, running_visit_socket 
 
     (void)snprintf(path, sizeof(path), "%s/proc/net/%s", root, family == AF_INET ? "udp" : "udp6");
     FILE *table = fopen(path, "re");
-    if (table == NULL)
+    if (table == nullptr)
         return false;
-    while (fgets(line, sizeof(line), table) != NULL)
+    while (fgets(line, sizeof(line), table) != nullptr)
         if (parse_line(line, family, &socket))
             visit(arg, &socket);
     (void)fclose(table);

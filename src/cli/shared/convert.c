@@ -20,7 +20,7 @@ static json_t *read_real(struct cursor_head head)
     } narrow = {(uint32_t)wide.bits};
     json_t *real = json_real(head.width == 8 ? wide.real : (double)narrow.real);
 
-    return real != NULL ? real : json_null(); /* NaN or infinity */
+    return real != nullptr ? real : json_null(); /* NaN or infinity */
 }
 
 static json_t *read_string(struct cursor *input, uint64_t count)
@@ -28,9 +28,9 @@ static json_t *read_string(struct cursor *input, uint64_t count)
     const char *bytes = (const char *)cursor_consume(input, count);
     const size_t length = (size_t)count;
     json_t *ret = json_stringn(bytes, length);
-    char *copy = ret == NULL && bytes != NULL ? malloc(length + 1) : NULL;
+    char *copy = ret == nullptr && bytes != nullptr ? malloc(length + 1) : nullptr;
 
-    if (copy == NULL)
+    if (copy == nullptr)
         return ret;
     for (size_t i = 0; i < length; i++)
         copy[i] = ((unsigned char)bytes[i] & 0x80U) != 0 ? '?' : bytes[i];
@@ -45,15 +45,15 @@ static int read_pair(struct cursor *input, json_t *map, unsigned depth)
     const char *name = json_string_value(key);
     int result = -1;
 
-    if (name != NULL && strlen(name) == json_string_length(key) &&
-        json_object_get(map, name) == NULL)
+    if (name != nullptr && strlen(name) == json_string_length(key) &&
+        json_object_get(map, name) == nullptr)
         result = json_object_set_new(map, name, read_value(input, depth));
     json_decref(key);
     return result;
 }
 
 /* Fills the empty map or array `into` and returns it. If an element is missing or invalid, frees it
- * and returns NULL. */
+ * and returns nullptr. */
 static json_t *read_elements(struct cursor *input, json_t *into, uint64_t count, unsigned depth)
 {
     int result = depth < CONVERT_DEPTH_MAX ? 0 : -1;
@@ -64,10 +64,10 @@ static json_t *read_elements(struct cursor *input, json_t *into, uint64_t count,
     if (result == 0)
         return into;
     json_decref(into);
-    return NULL;
+    return nullptr;
 }
 
-/* Returns a new reference, or NULL. */
+/* Returns a new reference, or nullptr. */
 static json_t *read_value(struct cursor *input, unsigned depth)
 {
     const struct cursor_head head = cursor_next(input);
@@ -94,7 +94,7 @@ static json_t *read_value(struct cursor *input, unsigned depth)
     case CURSOR_INVALID:
         break;
     }
-    return NULL;
+    return nullptr;
 }
 
 int convert_value(const char *bytes, size_t length, size_t *ret_used, json_t **ret)
@@ -102,7 +102,7 @@ int convert_value(const char *bytes, size_t length, size_t *ret_used, json_t **r
     struct cursor input = cursor_of((const uint8_t *)bytes, length);
     json_t *value = read_value(&input, 0);
 
-    if (value == NULL)
+    if (value == nullptr)
         return input.is_truncated ? 0 : -1;
     *ret = value;
     *ret_used = length - (size_t)(input.end - input.at);

@@ -15,7 +15,7 @@ const char *json_field_text_or(const json_t *map, const char *key, const char *f
 {
     const char *text = json_field_text(map, key);
 
-    return text != NULL ? text : fallback;
+    return text != nullptr ? text : fallback;
 }
 
 int64_t json_field_number(const json_t *map, const char *key)
@@ -29,7 +29,7 @@ bool json_field_is(const json_t *map, const char *key, const char *text)
 {
     const char *value = json_field_text(map, key);
 
-    return value != NULL && strcmp(value, text) == 0;
+    return value != nullptr && strcmp(value, text) == 0;
 }
 
 const char *count_limit_prefix(int64_t connections)

@@ -94,6 +94,7 @@ static const char *code_of(const json_t *map)
 
 void legacy_add_reason_code(json_t *event)
 {
-    if (json_field_text(event, "reason") != NULL && json_object_get(event, "reason_code") == NULL)
+    if (json_field_text(event, "reason") != nullptr &&
+        json_object_get(event, "reason_code") == nullptr)
         (void)json_object_set_new(event, "reason_code", json_string(code_of(event)));
 }

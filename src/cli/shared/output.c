@@ -16,8 +16,8 @@ struct output output_filter(const char *const arguments[], int input, int errors
         return ret;
     ret.pid = launch_spawn(arguments, (int[]){input, ends[1], errors});
     (void)close(ends[1]);
-    ret.stream = ret.pid > 0 ? fdopen(ends[0], "r") : NULL;
-    if (ret.stream == NULL)
+    ret.stream = ret.pid > 0 ? fdopen(ends[0], "r") : nullptr;
+    if (ret.stream == nullptr)
         (void)close(ends[0]);
     return ret;
 }
@@ -36,7 +36,7 @@ bool output_close(struct output output)
 {
     int status = -1;
 
-    if (output.stream != NULL)
+    if (output.stream != nullptr)
         (void)fclose(output.stream);
     return output.pid > 0 && waitpid(output.pid, &status, 0) == output.pid && status == 0;
 }

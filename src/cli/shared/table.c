@@ -35,7 +35,7 @@ void table_add(struct table *table, enum colour colour, const char *format, ...)
     if (table->count == table->capacity) {
         const size_t capacity = table->capacity + 16 * table->columns;
         struct table_cell *cells = realloc(table->cells, capacity * sizeof(*cells));
-        if (cells == NULL)
+        if (cells == nullptr)
             abort();
         table->cells = cells;
         table->capacity = capacity;
@@ -99,9 +99,9 @@ static void set_hidden(struct table *table, const char *heading, bool is_hidden)
 
 void table_fit(struct table *table, size_t room, const char *const optional[])
 {
-    for (size_t i = 0; optional[i] != NULL; i++)
+    for (size_t i = 0; optional[i] != nullptr; i++)
         set_hidden(table, optional[i], true);
-    for (size_t i = 0; optional[i] != NULL; i++) {
+    for (size_t i = 0; optional[i] != nullptr; i++) {
         set_hidden(table, optional[i], false);
         if (table_width(table) > room)
             set_hidden(table, optional[i], true);
@@ -143,7 +143,7 @@ size_t wrap_columns(FILE *out)
 {
     const char *set = getenv("COLUMNS");
     struct winsize size = {0};
-    size_t columns = set != NULL ? (size_t)number_leading(set, 10) : 0;
+    size_t columns = set != nullptr ? (size_t)number_leading(set, 10) : 0;
 
     if (columns == 0 && ioctl(fileno(out), TIOCGWINSZ, &size) == 0)
         columns = size.ws_col > 0 ? size.ws_col : 80;
@@ -213,7 +213,7 @@ void wrap_continue(FILE *out, size_t used, const char *text)
 void wrap_print(FILE *out, const char *format, ...)
 {
     va_list arguments;
-    char *text = NULL;
+    char *text = nullptr;
 
     va_start(arguments, format);
     const int length = vasprintf(&text, format, arguments);
@@ -248,7 +248,7 @@ static size_t line_length(const char *text, size_t room)
         return length;
     const char *space = memrchr(text, ' ', room + 1);
 
-    if (space != NULL)
+    if (space != nullptr)
         return (size_t)(space - text);
     while (room > 1 && !starts_character(text[room]))
         room--;
@@ -279,9 +279,9 @@ bool colour_is_wanted(FILE *out)
     const char *no_color = getenv("NO_COLOR");
     const char *terminal = getenv("TERM");
 
-    if (no_color != NULL && no_color[0] != '\0')
+    if (no_color != nullptr && no_color[0] != '\0')
         return false;
-    if (terminal == NULL || strcmp(terminal, "dumb") == 0)
+    if (terminal == nullptr || strcmp(terminal, "dumb") == 0)
         return false;
     return isatty(fileno(out)) == 1;
 }

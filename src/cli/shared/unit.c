@@ -18,11 +18,11 @@ struct unit unit_show(const char *name)
 struct unit unit_show_with(const char *systemctl, const char *name)
 {
     const struct output output =
-        output_open((const char *const[]){systemctl, "show", "--", name, NULL});
-    char *text = NULL;
+        output_open((const char *const[]){systemctl, "show", "--", name, nullptr});
+    char *text = nullptr;
     size_t capacity = 0;
     const ssize_t size =
-        output.stream != NULL ? getdelim(&text, &capacity, '\0', output.stream) : -1;
+        output.stream != nullptr ? getdelim(&text, &capacity, '\0', output.stream) : -1;
 
     if (!output_close(output) || size <= 0) {
         free(text);
@@ -64,20 +64,20 @@ bool unit_has(const struct unit *unit, const char *key, const char *value)
 
 bool unit_is_up(const struct unit *unit)
 {
-    return unit->properties != NULL && !unit_has(unit, "ActiveState", "inactive") &&
+    return unit->properties != nullptr && !unit_has(unit, "ActiveState", "inactive") &&
            !unit_has(unit, "ActiveState", "failed");
 }
 
 bool unit_is_init_script(const struct unit *unit)
 {
-    return strstr(unit_get(unit, "SourcePath"), "/init.d/") != NULL;
+    return strstr(unit_get(unit, "SourcePath"), "/init.d/") != nullptr;
 }
 
 const char *unit_find_source(const struct unit *unit)
 {
     const char *path = unit_get(unit, "SourcePath");
 
-    return path[0] != '\0' && !unit_is_init_script(unit) ? path : NULL;
+    return path[0] != '\0' && !unit_is_init_script(unit) ? path : nullptr;
 }
 
 bool unit_has_job(const struct unit *unit)
@@ -122,7 +122,7 @@ bool unit_next_word(const char **at, struct unit_word *ret)
 
     if (*next == '\0')
         return false;
-    for (; *next != '\0' && (is_quoted || strchr(BLANKS, *next) == NULL); next++) {
+    for (; *next != '\0' && (is_quoted || strchr(BLANKS, *next) == nullptr); next++) {
         if (*next == '"') {
             is_quoted = !is_quoted;
             continue;
@@ -142,10 +142,10 @@ const char *unit_value_of(const char *line, const char *key)
     const char *at = line + strspn(line, " \t");
 
     if (strncmp(at, key, strlen(key)) != 0)
-        return NULL;
+        return nullptr;
     at += strlen(key);
     at += strspn(at, " \t");
-    return *at == '=' ? at + 1 + strspn(at + 1, " \t") : NULL;
+    return *at == '=' ? at + 1 + strspn(at + 1, " \t") : nullptr;
 }
 
 /* Reads a line, joined with the lines that continue it. Returns false at the end of the file. */
@@ -153,7 +153,7 @@ static bool read_line(FILE *file, char line[static PATH_MAX])
 {
     size_t length = 0;
 
-    while (fgets(line + length, (int)(PATH_MAX - length), file) != NULL) {
+    while (fgets(line + length, (int)(PATH_MAX - length), file) != nullptr) {
         length += strcspn(line + length, "\r\n");
         line[length] = '\0';
         if (length == 0 || length + 1 == PATH_MAX || line[length - 1] != '\\')
@@ -169,12 +169,12 @@ bool unit_read_setting(const char *path, const char *key, struct unit_word *ret)
     char line[PATH_MAX];
     bool is_set = false;
 
-    if (file == NULL)
+    if (file == nullptr)
         return false;
     while (read_line(file, line)) {
         const char *value = unit_value_of(line, key);
 
-        if (value != NULL)
+        if (value != nullptr)
             is_set = unit_next_word(&value, ret);
     }
     (void)fclose(file);
@@ -188,12 +188,12 @@ static bool file_lists(const char *path, const char *key, const struct unit *oth
     struct unit_word name;
     bool ret = false;
 
-    if (file == NULL)
+    if (file == nullptr)
         return false;
     while (!ret && read_line(file, line)) {
         const char *value = unit_value_of(line, key);
 
-        EACH_UNIT_WORD (name, value != NULL ? value : "")
+        EACH_UNIT_WORD (name, value != nullptr ? value : "")
             ret |= unit_has(other, "Names", name.text);
     }
     (void)fclose(file);

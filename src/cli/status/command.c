@@ -88,7 +88,7 @@ static void print_headline(const struct style *style, enum status status, const 
 
     colour_print(style->out, style->coloured, headlines[status].colour, word);
     (void)fputs(": ", style->out);
-    if (clean != NULL)
+    if (clean != nullptr)
         utf8_clean(clean);
     wrap_continue(style->out, strlen(word) + strlen(": "),
                   snapshot_text_or(clean, "out of memory"));
@@ -98,10 +98,10 @@ static void print_headline(const struct style *style, enum status status, const 
 /* The columns that a narrow terminal may lose, the most useful first. */
 static const char *const optional_of_vips[] = {"ADDRESSES",  "SERVICE", "VERIFIED", "STANDBYS",
                                                "PORTS",      "NEXT",    "SINCE",    "WHY",
-                                               "STATE HERE", NULL};
+                                               "STATE HERE", nullptr};
 static const char *const optional_of_nodes[] = {"ADDRESS", "PRIORITY", "HEARD",  "PATH",
-                                                "LOSS",    "RTT",      "CONFIG", NULL};
-static const char *const optional_of_checks[] = {"DETAIL", "SINCE", "IF IT FAILS", "KIND", NULL};
+                                                "LOSS",    "RTT",      "CONFIG", nullptr};
+static const char *const optional_of_checks[] = {"DETAIL", "SINCE", "IF IT FAILS", "KIND", nullptr};
 
 static void print_table(struct table *table, const char *const optional[],
                         const struct style *style)
@@ -114,9 +114,9 @@ static void print_table(struct table *table, const char *const optional[],
 static void print_holder(const struct snapshot_vip *vip, FILE *line)
 {
     (void)fputs(vip->name, line);
-    if (vip->pool_service != NULL)
+    if (vip->pool_service != nullptr)
         (void)fprintf(line, " (%s)", vip->pool_service);
-    if (vip->holder != NULL)
+    if (vip->holder != nullptr)
         (void)fprintf(line, " held by %s", vip->holder);
     else if (pool_lacks_container(vip))
         (void)fputs(" has been waiting for a healthy container", line);
@@ -133,7 +133,7 @@ static void print_holders(const struct snapshot *facts, FILE *line)
     size_t held = 0;
 
     EACH_VIP (vip, facts)
-        held += vip->holder != NULL;
+        held += vip->holder != nullptr;
     if (facts->starting && held == 0) {
         (void)fprintf(line, "%s waits for its peers before it claims a VIP",
                       snapshot_own_name(facts));
@@ -153,11 +153,11 @@ static void print_holders(const struct snapshot *facts, FILE *line)
 /* Prints a line such as "OK: ingress held by swarm-1 for 2 h 3 m; swarm-3 left". */
 static void print_ok(const struct snapshot *facts, const struct style *style)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     FILE *line = open_memstream(&text, &size);
 
-    if (line == NULL)
+    if (line == nullptr)
         return;
     print_holders(facts, line);
     EACH_NODE (item, facts) {
@@ -219,12 +219,13 @@ static void add_reach(struct table *table, const struct snapshot_vip *vip)
 static void add_placement(struct table *table, const struct snapshot_vip *vip)
 {
     const char *reason = snapshot_text_or(vip->reason, "");
-    const bool is_next_unfit = vip->holder != NULL && vip->next != NULL &&
+    const bool is_next_unfit = vip->holder != nullptr && vip->next != nullptr &&
                                (vip->standbys == 0 || snapshot_has(&vip->unverified_by, vip->next));
 
     if (pool_lacks_container(vip))
         reason = pool_is_starting(vip) ? "its container is starting" : "no container is ready";
-    table_add(table, vip->holder != NULL || pool_is_starting(vip) ? COLOUR_NONE : COLOUR_RED, "%s",
+    table_add(table, vip->holder != nullptr || pool_is_starting(vip) ? COLOUR_NONE : COLOUR_RED,
+              "%s",
               snapshot_text_or(vip->holder, problems_cannot_tell(vip) ? "unknown" : "nobody"));
     table_add(table, COLOUR_NONE, "%s%s", vip->since_is_minimum ? ">" : "",
               duration_from_ms(vip->since_ms).text);
@@ -233,8 +234,8 @@ static void add_placement(struct table *table, const struct snapshot_vip *vip)
     table_add(table, is_next_unfit ? COLOUR_YELLOW : COLOUR_NONE, "%s%s",
               snapshot_text_or(vip->next, "nobody"), is_next_unfit ? " (not ready)" : "");
     if (vip->standbys >= 0)
-        table_add(table, vip->standbys > 0 || vip->pool != NULL ? COLOUR_NONE : COLOUR_YELLOW, "%d",
-                  (int)vip->standbys);
+        table_add(table, vip->standbys > 0 || vip->pool != nullptr ? COLOUR_NONE : COLOUR_YELLOW,
+                  "%d", (int)vip->standbys);
     else
         table_add(table, COLOUR_NONE, "-");
     add_reach(table, vip);
@@ -248,7 +249,7 @@ static void print_vips(const struct snapshot *facts, const struct style *style)
 
     table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_VIP (vip, facts) {
-        if (vip->pool != NULL)
+        if (vip->pool != nullptr)
             continue;
         table_add(&table, COLOUR_NONE, "%s", vip->name);
         add_addresses(&table, &vip->addresses);
@@ -270,7 +271,7 @@ static void print_pools(const struct snapshot *facts, const struct style *style)
 
     table_init(&table, headings, ARRAY_SIZE(headings));
     EACH_VIP (vip, facts) {
-        if (vip->pool == NULL)
+        if (vip->pool == nullptr)
             continue;
         table_add(&table, COLOUR_NONE, "%s", vip->name);
         table_add(&table, COLOUR_NONE, "%s", snapshot_text_or(vip->pool_service, "-"));
@@ -318,7 +319,7 @@ static void add_node_state(struct table *table, const struct snapshot_node *node
 static void add_priority(struct table *table, const struct snapshot_node *node)
 {
     const int64_t priority = node->priority;
-    const struct snapshot_entry *first = NULL;
+    const struct snapshot_entry *first = nullptr;
     size_t differing = 0;
 
     if (node->witness || priority < 0) {
@@ -406,7 +407,7 @@ static void add_check_effect(struct table *table, const struct snapshot_check *c
         (void)snprintf(text, sizeof(text), "priority %+d", check->weight);
     if (check->decides == TRUTH_NO)
         table_add(table, COLOUR_NONE, "nothing");
-    else if (vip == NULL)
+    else if (vip == nullptr)
         table_add(table, COLOUR_NONE, "%s", text);
     else if (count == 1)
         table_add(table, COLOUR_NONE, "%s for %s", text, vip);
@@ -476,15 +477,15 @@ static void print_with_perfdata(const struct snapshot *facts, const struct probl
                                 const struct style *style)
 {
     struct style buffered = *style;
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
 
     buffered.out = open_memstream(&text, &size);
-    if (buffered.out != NULL) {
+    if (buffered.out != nullptr) {
         print_text(facts, problems, &buffered);
         (void)fclose(buffered.out);
     }
-    perfdata_print_text(text != NULL ? text : "out of memory\n", style->out);
+    perfdata_print_text(text != nullptr ? text : "out of memory\n", style->out);
     perfdata_print(facts, style->out);
     free(text);
 }
@@ -501,20 +502,20 @@ static int show(const char *socket, const struct style *style, FILE *err)
                    "vipgossipd at %s closed the connection without a reply: see its log", socket);
     struct snapshot *facts = snapshot_fetch(socket, &error);
 
-    if (facts != NULL && style->counts && pool_has_egress_here(facts))
+    if (facts != nullptr && style->counts && pool_has_egress_here(facts))
         snapshot_add_counts(&facts);
     if (style->redraw)
         (void)fputs("\033[H\033[2J", style->out); /* cursor home, clear the screen */
-    if (facts == NULL && style->json)
+    if (facts == nullptr && style->json)
         return CLI_FAIL(code, err, "%s", error.text);
-    if (facts == NULL) {
+    if (facts == nullptr) {
         secret_hide_quoted(error.text, socket);
         print_headline(style, STATUS_UNKNOWN, error.text);
         return code;
     }
     snapshot_check_files(facts);
     strays_read_host(facts);
-    facts->footnote = style->json ? NULL : &footnote;
+    facts->footnote = style->json ? nullptr : &footnote;
     problems_judge(facts, &problems);
     problems_write(&problems, facts->json);
     code = (int)problems.status;
@@ -555,6 +556,6 @@ int status_command(const struct invocation *invocation)
         code = show(invocation->socket, &style, invocation->streams.err);
         if (!watch || fflush(out) != 0)
             return code;
-        (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &second, NULL);
+        (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &second, nullptr);
     }
 }

@@ -10,7 +10,7 @@ static void print_perf_label(FILE *out, const char *name, const char *what)
 {
     (void)fputs(" '", out);
     for (const char *at = name; *at != '\0'; at++)
-        (void)fputc(strchr("'=|", *at) != NULL || (unsigned char)*at < 0x20 ? '_' : *at, out);
+        (void)fputc(strchr("'=|", *at) != nullptr || (unsigned char)*at < 0x20 ? '_' : *at, out);
     (void)fprintf(out, "%s%s'=", *name != '\0' ? " " : "", what);
 }
 
@@ -45,7 +45,7 @@ void perfdata_print(const struct snapshot *facts, FILE *out)
     size_t alive = 0;
 
     EACH_VIP (vip, facts)
-        held += vip->holder != NULL;
+        held += vip->holder != nullptr;
     EACH_NODE (node, facts)
         alive += node->state == NODE_IS_ALIVE;
     (void)fputc('|', out);

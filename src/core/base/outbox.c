@@ -4,7 +4,7 @@
 
 struct action *outbox_action(struct core *core, enum action_type type)
 {
-    ASSERT(core->actions != NULL && core->actions->count < ACTIONS_MAX);
+    ASSERT(core->actions != nullptr && core->actions->count < ACTIONS_MAX);
     struct action *action = &core->actions->items[core->actions->count++];
     *action = (struct action){.type = type};
     return action;

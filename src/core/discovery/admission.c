@@ -211,18 +211,18 @@ static void store_refusal(struct discovery *discovery, struct discovery_refusal 
 
 static void note_refused(struct discovery *discovery, const struct discovery_refusal *refusal)
 {
-    struct discovery_refusal *slot = NULL;
+    struct discovery_refusal *slot = nullptr;
     for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++) {
         struct discovery_refusal *one = &discovery->refused[i];
         if (one->why != REFUSAL_NONE && contact_shares_address(&one->other, &refusal->other)) {
             slot = one;
             break;
         }
-        slot = slot == NULL && one->why == REFUSAL_NONE ? one : slot;
+        slot = slot == nullptr && one->why == REFUSAL_NONE ? one : slot;
     }
-    if (slot != NULL && refusal->why == REFUSAL_NONE)
+    if (slot != nullptr && refusal->why == REFUSAL_NONE)
         slot->why = REFUSAL_NONE;
-    else if (slot != NULL)
+    else if (slot != nullptr)
         store_refusal(discovery, slot, refusal, NOTICE_REFUSED_OTHER);
 }
 
@@ -316,7 +316,7 @@ struct discovery_send *admission_send(struct discovery *discovery, const struct 
     ASSERT(actions->send_count < DISCOVERY_SENDS_MAX);
     struct discovery_send *send = &actions->sends[actions->send_count++];
     *send = (struct discovery_send){.address_count = 0};
-    if (to != NULL) {
+    if (to != nullptr) {
         send->address_count = to->address_count;
         __builtin_memcpy(send->addresses, to->addresses, sizeof send->addresses);
     }

@@ -122,7 +122,7 @@ static void send_round(struct discovery *discovery)
         /* If two clusters should merge, each has a holder, so only holders need to broadcast. */
         if (is_wide || mono_before(discovery->now, discovery->searches_until) ||
             own_held_vips(discovery->core) != 0)
-            (void)admission_send(discovery, NULL);
+            (void)admission_send(discovery, nullptr);
         join_contact_seeds(discovery);
         contact_vips(discovery);
     }
@@ -305,7 +305,7 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
     if (event->type == DISCOVERY_TIMER && is_round_due(discovery))
         send_round(discovery);
     request_members(discovery, is_configured);
-    discovery->actions = NULL;
+    discovery->actions = nullptr;
 }
 
 void discovery_init(struct discovery *discovery, const struct core *core,

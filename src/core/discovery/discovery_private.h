@@ -65,7 +65,7 @@ struct mono absence_deadline(const struct discovery *discovery);
 
 /* Returns the current nonce for this node's beacons. */
 uint64_t admission_nonce(const struct discovery *discovery);
-/* Queues a beacon to the addresses of `to`, or a broadcast if `to` is NULL. */
+/* Queues a beacon to the addresses of `to`, or a broadcast if `to` is nullptr. */
 struct discovery_send *admission_send(struct discovery *discovery, const struct contact *to);
 void admission_handle_beacon(struct discovery *discovery, const struct beacon *beacon);
 /* Forgets each refusal to admit a node that has not been repeated recently. */

@@ -41,7 +41,7 @@ static const struct discovery_seed *find_seed(const struct discovery *discovery,
     for (unsigned i = 0; i < discovery->seed_count; i++)
         if (contact_address_is_same(address, &discovery->seeds[i].address))
             return &discovery->seeds[i];
-    return NULL;
+    return nullptr;
 }
 
 bool join_set_seeds(struct discovery *discovery, const struct discovery_seeds *seeds)
@@ -53,9 +53,9 @@ bool join_set_seeds(struct discovery *discovery, const struct discovery_seeds *s
         const struct ip_address *address = &seeds->addresses[i];
         const struct discovery_seed *known = find_seed(discovery, address);
         next[i] = (struct discovery_seed){.address = *address,
-                                          .state = known != NULL ? known->state : SEED_SILENT,
+                                          .state = known != nullptr ? known->state : SEED_SILENT,
                                           .tag = tag_of(discovery, address)};
-        is_change |= known == NULL && !is_live_address(discovery, address);
+        is_change |= known == nullptr && !is_live_address(discovery, address);
     }
     __builtin_memcpy(discovery->seeds, next, seeds->count * sizeof next[0]);
     discovery->seed_count = seeds->count;
@@ -91,7 +91,7 @@ static void copy_reply(struct discovery *discovery, const struct beacon *beacon,
     struct discovery_send copy = actions->sends[actions->send_count - 1];
     copy.address_count = 1;
     copy.addresses[0] = seed->address;
-    *admission_send(discovery, NULL) = copy;
+    *admission_send(discovery, nullptr) = copy;
 }
 
 void join_note_beacon(struct discovery *discovery, const struct beacon *beacon)

@@ -187,13 +187,13 @@ static struct discovery_tombstone *find_tombstone(struct discovery *discovery, u
     for (unsigned i = 0; i < TOMBSTONES_MAX; i++)
         if (discovery->tombstones[i].id == id)
             return &discovery->tombstones[i];
-    return NULL;
+    return nullptr;
 }
 
 static void clear_tombstone(struct discovery *discovery, uint32_t id)
 {
     struct discovery_tombstone *tombstone = find_tombstone(discovery, id);
-    if (tombstone != NULL)
+    if (tombstone != nullptr)
         *tombstone = (struct discovery_tombstone){.id = ID_NONE};
 }
 
@@ -203,7 +203,7 @@ static void add_tombstone(struct discovery *discovery, uint32_t id, uint32_t age
 {
     struct mono expires = mono_add(discovery->now, (TOMBSTONE_LIFE_S - age_s) * NS_PER_S);
     struct discovery_tombstone *tombstone = find_tombstone(discovery, id);
-    if (tombstone == NULL) {
+    if (tombstone == nullptr) {
         tombstone = &discovery->tombstones[0];
         for (unsigned i = 1; i < TOMBSTONES_MAX; i++)
             if (mono_before(discovery->tombstones[i].expires, tombstone->expires))
@@ -287,8 +287,8 @@ static bool may_be_alive(const struct discovery *discovery, const struct discove
 static bool was_just_forgotten(struct discovery *discovery, uint32_t id)
 {
     const struct discovery_tombstone *tombstone = find_tombstone(discovery, id);
-    return tombstone != NULL && mono_elapsed(tombstone->expires, discovery->now) >
-                                    (TOMBSTONE_LIFE_S - TOMBSTONE_FIRM_S) * NS_PER_S;
+    return tombstone != nullptr && mono_elapsed(tombstone->expires, discovery->now) >
+                                       (TOMBSTONE_LIFE_S - TOMBSTONE_FIRM_S) * NS_PER_S;
 }
 
 bool roster_merge_contact(struct discovery *discovery, const struct contact *contact)

@@ -73,7 +73,7 @@ static struct mono booted_ends(const struct core *core, uint8_t vip)
         return claims_at;
     EACH_BIT (node, members_live_peers(core)) {
         const struct record_vip *entry = members_entry(core, node, vip);
-        if (entry != NULL && entry->delay.kind == DELAY_BOOTED &&
+        if (entry != nullptr && entry->delay.kind == DELAY_BOOTED &&
             election_prefers(core, vip, node, core->config.self))
             return latest;
     }
@@ -289,7 +289,7 @@ static bool are_others_drained(const struct core *core, uint8_t vip)
 {
     const uint64_t others = core->config.vips[vip].candidates & members_peers(core);
     EACH_BIT (node, others)
-        if (!members_is_live(core, node) || members_entry(core, node, vip) == NULL ||
+        if (!members_is_live(core, node) || members_entry(core, node, vip) == nullptr ||
             election_tier(core, vip, node) != TIER_DRAINED)
             return false;
     return others != 0;

@@ -227,7 +227,7 @@ static bool is_outage(const struct core *core, uint8_t vip)
     const uint8_t elected = group_best(core, vip, 0);
     return holder != NODE_NONE && holder != core->config.self && !is_healthy(core, vip, holder) &&
            !has_other_healthy_holder(core, vip) && elected != NODE_NONE &&
-           (members_entry(core, elected, vip) == NULL ||
+           (members_entry(core, elected, vip) == nullptr ||
             election_tier(core, vip, elected) != TIER_HEALTHY);
 }
 

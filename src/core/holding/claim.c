@@ -69,7 +69,7 @@ static bool follows_holder(const struct core *core, uint8_t vip)
     if (holder == NODE_NONE || holder == core->config.self)
         return false;
     const struct record_vip *entry = members_entry(core, holder, vip);
-    return entry == NULL || entry->state != VIP_FAULT;
+    return entry == nullptr || entry->state != VIP_FAULT;
 }
 
 /* Has a reload changed the addresses, which may be in use? [SPEC R88] */
@@ -396,7 +396,7 @@ void claim_end_backoff(struct core *core, uint8_t vip)
         return;
     arbiter->missed_release.motives &= own_motives(core, vip); /* the next failure is a new one */
     const struct record_vip *entry = members_entry(core, arbiter->refused, vip);
-    if (entry != NULL && entry->state == VIP_HOLDING) {
+    if (entry != nullptr && entry->state == VIP_HOLDING) {
         arbiter->refused = NODE_NONE;
         arbiter->refused_count = 0;
     } else if (entry_claims_or_holds(entry) && arbiter->state == VIP_HOLDING) {

@@ -31,7 +31,7 @@ static bool accepts_lease(const struct core *core, uint8_t vip, uint8_t voter, u
     const uint64_t lease_ns = claimant == core->config.self
                                   ? core->config.vips[vip].lease_ns
                                   : members_entry(core, claimant, vip)->lease_ms * NS_PER_MS;
-    return entry != NULL && entry->mode == VIP_QUORUM &&
+    return entry != nullptr && entry->mode == VIP_QUORUM &&
            longest_reported_ns(core, voter) >= lease_ns;
 }
 

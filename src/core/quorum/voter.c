@@ -35,7 +35,7 @@ static struct claim claim_of(const struct core *core, uint8_t vip, uint8_t node)
         .node = core->config.nodes[node].id,
         .incarnation = own ? core->config.incarnation : core->members[node].incarnation,
         .seq = own ? core->record.seq : core->members[node].seq,
-        .lease_ns = entry == NULL ? 0 : entry->lease_ms * NS_PER_MS,
+        .lease_ns = entry == nullptr ? 0 : entry->lease_ms * NS_PER_MS,
     };
 }
 
@@ -153,7 +153,7 @@ void voter_on_record(struct core *core, uint8_t node, uint32_t busy_before)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct record_vip *entry = members_entry(core, node, vip);
-        if (!lease_is_needed(core, vip) || entry == NULL || entry_has_vip(entry))
+        if (!lease_is_needed(core, vip) || entry == nullptr || entry_has_vip(entry))
             continue;
         struct claim release = claim_of(core, vip, node);
         if (lease_free(&core->leases[vip].promise, &release))

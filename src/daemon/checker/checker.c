@@ -191,7 +191,7 @@ static void apply_setup(struct checker *checker, int fd)
 {
     struct ipc_setup *former = checker->setup;
     struct ipc_setup *setup = calloc(1, sizeof(*setup));
-    int error = setup == NULL ? -ENOMEM : ipc_setup_read(fd, setup);
+    int error = setup == nullptr ? -ENOMEM : ipc_setup_read(fd, setup);
 
     (void)close(fd);
     if (error == 0) {
@@ -326,7 +326,7 @@ static int open_all(struct checker *checker)
     if (error != 0)
         return error;
     checker->fetcher = fetcher_new(loop);
-    if (checker->fetcher == NULL)
+    if (checker->fetcher == nullptr)
         return UV_ENOMEM;
     checker->watchers = (struct watchers){
         .loop = loop, .fetcher = checker->fetcher, .engine = checker->descriptors.engine};
@@ -367,7 +367,7 @@ static void close_all(struct checker *checker)
     channel_close(&checker->parent);
     channel_close(&checker->keeper);
     channel_close(&checker->gateway);
-    uv_close((uv_handle_t *)&checker->alive, NULL);
+    uv_close((uv_handle_t *)&checker->alive, nullptr);
     /* Wait for the killed programs to exit. If that takes too long, the parent kills the
      * checker. */
     (void)uv_run(&checker->loop, UV_RUN_DEFAULT);
@@ -381,7 +381,7 @@ int checker_run(const struct checker_descriptors *descriptors)
     struct checker *checker = calloc(1, sizeof(*checker));
     int exit_code = 1;
 
-    if (checker == NULL) {
+    if (checker == nullptr) {
         log_error("out of memory");
         return 1;
     }

@@ -40,7 +40,7 @@ int confine_engine(void)
     const struct sandbox_list list = {calls, ARRAY_SIZE(calls), .uses_sockets = true,
                                       .is_server = true};
 
-    sandbox_try_forbid_files(NULL, "engine");
+    sandbox_try_forbid_files(nullptr, "engine");
     const int result = sandbox_filter_calls(&list);
     if (result == -ENOSYS) {
         log_info(

@@ -211,7 +211,7 @@ static void on_request(void *arg, const struct control_request *request, struct 
     case REQUEST_MIGRATING:
     case REQUEST_MIGRATED:
         migration_request_serve(engine, request->type == REQUEST_MIGRATING);
-        pack_error(pack, NULL);
+        pack_error(pack, nullptr);
         break;
     case REQUEST_RELOAD:
         pack_map(pack);
@@ -406,8 +406,8 @@ static int open_all(struct engine *engine, const struct engine_descriptors *desc
 
 static void close_all(struct engine *engine)
 {
-    uv_close((uv_handle_t *)&engine->prepare, NULL);
-    uv_close((uv_handle_t *)&engine->bind, NULL);
+    uv_close((uv_handle_t *)&engine->prepare, nullptr);
+    uv_close((uv_handle_t *)&engine->bind, nullptr);
     clock_timer_close(&engine->timer);
     orphan_close(engine);
     channel_close(&engine->links.keeper.channel);
@@ -438,7 +438,7 @@ int engine_run(const struct ipc_setup *setup, const struct engine_descriptors *d
         return 1;
     }
     engine = calloc(1, sizeof *engine);
-    if (engine == NULL || (engine->core = calloc(1, core_size())) == NULL) {
+    if (engine == nullptr || (engine->core = calloc(1, core_size())) == nullptr) {
         log_error("out of memory");
         exit(1);
     }

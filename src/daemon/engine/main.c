@@ -36,9 +36,9 @@ static struct ipc_setup *read_setup(void)
 {
     struct ipc_setup *setup = calloc(1, sizeof *setup);
 
-    if (setup == NULL) {
+    if (setup == nullptr) {
         log_error("out of memory");
-        return NULL;
+        return nullptr;
     }
     const int error = ipc_setup_read(IPC_FD_CONF, setup);
     (void)close(IPC_FD_CONF);
@@ -47,7 +47,7 @@ static struct ipc_setup *read_setup(void)
                   "vipgossip-engine are the same version",
                   strerrordesc_np(-error));
         free(setup);
-        return NULL;
+        return nullptr;
     }
     return setup;
 }
@@ -76,7 +76,7 @@ int main(void)
     }
     sandbox_forbid_dumps(); /* execve() has made the process dumpable again */
     struct ipc_setup *setup = read_setup();
-    if (setup == NULL)
+    if (setup == nullptr)
         return 1;
     log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
     if (setup->waits == 0) {

@@ -9,9 +9,9 @@
 
 static const char *service_of(const struct engine *engine, uint8_t vip)
 {
-    const char *name = engine->conf.vips[vip].pool != 0 ? demand_find(engine, vip).name : NULL;
+    const char *name = engine->conf.vips[vip].pool != 0 ? demand_find(engine, vip).name : nullptr;
 
-    return name != NULL ? name : "";
+    return name != nullptr ? name : "";
 }
 
 /* A pool address that is free at startup is no news. */

@@ -54,7 +54,7 @@ static int send_probe(const struct prober *prober, const struct conf_address *ad
     if (result < 0) {
         log_error("cannot list this host's interfaces, addresses and routes: %s",
                   strerror(-result));
-    } else if (link != NULL && link->ethernet) {
+    } else if (link != nullptr && link->ethernet) {
         const struct sender sender = sender_of_link(prober->conf, &host, link);
         struct sender_frames probe = sender_build_for_gateway(&sender, address, to);
 
@@ -62,13 +62,13 @@ static int send_probe(const struct prober *prober, const struct conf_address *ad
                      ? packet_send(prober->send_fd, link->ifindex, probe.frames, probe.count)
                      : -EADDRNOTAVAIL;
     } else {
-        result = link == NULL ? -ENETUNREACH : -EAFNOSUPPORT;
+        result = link == nullptr ? -ENETUNREACH : -EAFNOSUPPORT;
     }
     host_deinit(&host);
     return result;
 }
 
-/* Returns the state for the address, or NULL unless a gateway check is configured for it. */
+/* Returns the state for the address, or nullptr unless a gateway check is configured for it. */
 static struct target *find_target(struct prober *prober, const struct conf_address *address)
 {
     struct conf_address gateway;
@@ -83,7 +83,7 @@ static struct target *find_target(struct prober *prober, const struct conf_addre
             *target = (struct target){.probe.address = *address};
         return target;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Broadcasts a probe, because another router may have taken over without announcing itself. */
@@ -91,7 +91,7 @@ static void search(const struct prober *prober, struct target *target)
 {
     target->search_ns = 0;
     neighbour_probe_note_broadcast(&target->probe);
-    (void)send_probe(prober, &target->probe.address, NULL);
+    (void)send_probe(prober, &target->probe.address, nullptr);
 }
 
 /* Starts one run of a check. Returns 0 or -errno. */
@@ -99,11 +99,11 @@ static int start_check(struct prober *prober, const struct conf_address *address
 {
     struct target *target = find_target(prober, address);
 
-    if (target == NULL)
+    if (target == nullptr)
         return -EINVAL;
     const uint8_t *to = neighbour_probe_next_cautiously(&target->probe);
 
-    target->search_ns = to != NULL ? clock_now_ns() + NEIGHBOUR_PROBE_REPLY_NS : 0;
+    target->search_ns = to != nullptr ? clock_now_ns() + NEIGHBOUR_PROBE_REPLY_NS : 0;
     return send_probe(prober, address, to);
 }
 
@@ -112,7 +112,7 @@ static bool handle_frame(struct prober *prober, const struct frame_binding *bind
 {
     struct target *target = find_target(prober, &binding->address);
 
-    if (target == NULL)
+    if (target == nullptr)
         return false;
     const bool counts = neighbour_probe_note(&target->probe, binding, clock_now_ns());
 
@@ -202,7 +202,7 @@ int gateway_main(const struct gateway_setup *setup)
         .conf = &setup->setup->conf,
         .checker_fd = setup->checker_fd,
         .send_fd = packet_open(),
-        .listen_fds = {packet_listen(0, AF_INET, NULL), packet_listen(0, AF_INET6, NULL)}};
+        .listen_fds = {packet_listen(0, AF_INET, nullptr), packet_listen(0, AF_INET6, nullptr)}};
     int error = prober.send_fd < 0 ? prober.send_fd : prober.listen_fds[0];
 
     if (error >= 0)
@@ -212,7 +212,7 @@ int gateway_main(const struct gateway_setup *setup)
         return 1;
     }
     sandbox_forbid_dumps();
-    sandbox_try_forbid_files(NULL, "gateway process");
+    sandbox_try_forbid_files(nullptr, "gateway process");
     while (run_iteration(&prober, setup)) {
     }
     return 0;

@@ -46,7 +46,7 @@ int confine_keeper(const struct confine *confine)
 
     if (result < 0)
         log_warning("the keeper cannot drop unneeded capabilities: %s", strerror(-result));
-    sandbox_try_forbid_files(NULL, "keeper");
+    sandbox_try_forbid_files(nullptr, "keeper");
     result = sandbox_filter_calls(&list);
     if (result == -ENOSYS) {
         log_info(

@@ -267,7 +267,7 @@ static bool end_engine(const struct keeper *keeper)
 
     if (poll(&end, 1, keeper->engine.is_gone ? wait_ms : 0) == 1)
         return true;
-    if (pidfd_send_signal(keeper->engine.pidfd, SIGKILL, NULL, 0) == 0)
+    if (pidfd_send_signal(keeper->engine.pidfd, SIGKILL, nullptr, 0) == 0)
         log_error("killed the engine");
     else if (errno != ESRCH)
         log_error("cannot kill the engine: %s", strerror(errno));
@@ -299,7 +299,7 @@ int keeper_run(struct keeper *keeper)
         run_iteration(keeper);
     bool removed = addresses_remove_all(keeper) == 0;
     for (unsigned tries = 0; !removed && tries < REMOVE_TRIES_MAX; tries++) {
-        (void)poll(NULL, 0, (int)(VIP_RETRY_NS / NS_PER_MS));
+        (void)poll(nullptr, 0, (int)(VIP_RETRY_NS / NS_PER_MS));
         removed = addresses_remove_all(keeper) == 0;
     }
     return finish(keeper, removed);

@@ -121,7 +121,7 @@ static void keeper_init(struct keeper *keeper, const struct conf *conf)
 /* VIPs on the same interface share one entry. */
 static void assign_interface(struct keeper *keeper, unsigned vip, const char *name)
 {
-    if (interfaces_find(keeper, name) == NULL)
+    if (interfaces_find(keeper, name) == nullptr)
         interfaces_init(&keeper->interfaces[keeper->interface_count++], name);
     keeper->interface_of[vip] = (uint8_t)(interfaces_find(keeper, name) - keeper->interfaces);
 }
@@ -208,7 +208,7 @@ int keeper_main(const struct keeper_setup *setup)
     struct keeper *keeper = calloc(1, sizeof(*keeper));
     int result = 1;
 
-    if (keeper != NULL)
+    if (keeper != nullptr)
         result = run(keeper, setup);
     else
         log_error("out of memory");
@@ -221,7 +221,7 @@ int keeper_clean_up(const struct conf *conf)
     struct keeper *keeper = calloc(1, sizeof(*keeper));
     int result = -ENOMEM;
 
-    if (keeper != NULL) {
+    if (keeper != nullptr) {
         keeper_init(keeper, conf);
         keeper->services.checker_fd = -1;
         result = netlink_open(&keeper->netlink, NETLINK_ROUTE);

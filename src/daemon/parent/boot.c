@@ -22,7 +22,7 @@ static bool parse_note(char *text, uint64_t *ret_booted_ns, const char **ret_boo
 {
     char *end = strchr(text, '\n');
 
-    if (strncmp(text, HEADER, strlen(HEADER)) != 0 || end == NULL)
+    if (strncmp(text, HEADER, strlen(HEADER)) != 0 || end == nullptr)
         return false;
     *end = '\0';
     const char *rest = text + strlen(HEADER);
@@ -44,7 +44,7 @@ static uint64_t find_boot(const char *path, const struct boot_signs *signs)
 {
     char text[NOTE_MAX];
     const ssize_t length = textfile_read(path, O_NOFOLLOW, text, sizeof(text));
-    const char *boot_id = NULL;
+    const char *boot_id = nullptr;
     uint64_t booted_ns = 0;
 
     if (length == -ENOENT || length == -ENOTDIR)

@@ -36,7 +36,7 @@ static void begin_as_child(const struct child *child, const struct child_fds *in
     int fds[LAUNCH_FDS_MAX + 2] = {child->fd, child->alive_fd};
 
     launch_ignore_signals();
-    if (inherited == NULL)
+    if (inherited == nullptr)
         return;
     memcpy(fds + 2, inherited->fds, inherited->count * sizeof(fds[0]));
     launch_close_others(fds, 2 + inherited->count);

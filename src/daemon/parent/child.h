@@ -36,7 +36,7 @@ int child_init(struct child *child, const char *name);
 bool child_is_running(const struct child *child);
 
 /* Forks. Returns 0 in the child, where `child->fd` is the other end, and 1 in the parent. Logs a
- * failure and returns -1. Pass NULL for `inherited` if the child will execute a program. */
+ * failure and returns -1. Pass nullptr for `inherited` if the child will execute a program. */
 int child_fork(struct child *child, const struct child_fds *inherited);
 
 /* Waits for the child's first message. Returns false, with the child stopped, if no valid one

@@ -198,7 +198,7 @@ int children_start_engine(struct parent *parent)
         log_error("cannot start the engine (%s): %s", path, strerror(errno));
         return -1;
     }
-    const int result = child_fork(child, NULL);
+    const int result = child_fork(child, nullptr);
     if (result == 0)
         exec_engine(parent, path);
     return result < 0 ? -1 : 0;
@@ -256,7 +256,7 @@ static int start_checker(struct parent *parent)
         child->started_ns = clock_now_ns();
         return -1;
     }
-    const int result = child_fork(child, NULL);
+    const int result = child_fork(child, nullptr);
     if (result == 0)
         exec_checker(parent);
     if (result > 0)

@@ -24,7 +24,7 @@ static void *map_locked(size_t size)
 {
     void *bytes = sandbox_map_private(size);
 
-    if (bytes != NULL)
+    if (bytes != nullptr)
         (void)sandbox_lock_secret(bytes, size);
     return bytes;
 }
@@ -53,8 +53,8 @@ static void wipe_variables_with(const uint8_t key[static KEY_BYTES])
     char text[CONF_KEY_TEXT];
 
     conf_key_text(key, text);
-    for (char *const *entry = environ; *entry != NULL; entry++)
-        if (strstr(*entry, text) != NULL)
+    for (char *const *entry = environ; *entry != nullptr; entry++)
+        if (strstr(*entry, text) != nullptr)
             explicit_bzero(*entry, strlen(*entry));
     sodium_memzero(text, sizeof(text));
 }
@@ -77,7 +77,7 @@ int keys_read(struct keys *keys, struct conf *conf)
                                    .input_name = conf->key_file,
                                    .timeout_ms = READER_TIMEOUT_MS};
     struct conf_error error = {.text = "out of memory"};
-    int result = report == NULL ? -1 : reader_run(&job, &error);
+    int result = report == nullptr ? -1 : reader_run(&job, &error);
 
     if (result == 0) {
         result = report->result;

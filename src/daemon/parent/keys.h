@@ -22,7 +22,7 @@ struct keys {
     struct keyring keyring;       /* valid from keys_derive() until keyring_wipe() */
 };
 
-/* Returns NULL if out of memory. */
+/* Returns nullptr if out of memory. */
 struct keys *keys_new(void);
 void keys_free(struct keys *keys);
 

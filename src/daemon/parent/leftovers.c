@@ -22,7 +22,7 @@ static const char *why_keepalived_may_serve(void)
 
     if (result < 0)
         return "/proc/net, which shows a running keepalived, cannot be read";
-    return result > 0 ? "keepalived or another VRRP daemon is running on this host" : NULL;
+    return result > 0 ? "keepalived or another VRRP daemon is running on this host" : nullptr;
 }
 
 /* Returns true if every leftover may be deleted. If one leftover has to stay, no node can hold its
@@ -37,8 +37,8 @@ static bool may_delete_all(const struct conf *conf, const struct host *host)
 
         if (!leftover_matches(conf, host, found))
             continue;
-        const char *why = why_all != NULL ? why_all : leftover_why_needed(conf, host, found);
-        if (why != NULL) {
+        const char *why = why_all != nullptr ? why_all : leftover_why_needed(conf, host, found);
+        if (why != nullptr) {
             log_notice("not deleting %s from %s: %s", CONF_NETWORK_STRING(&found->address),
                        link_name(host, found), why);
             return false;
@@ -51,7 +51,7 @@ static void delete_one(const struct host *host, const struct kernel_address *fou
 {
     struct rtnetlink_item item = {.verb = RTNETLINK_REMOVE,
                                   .address = &found->address,
-                                  .peer = found->peer.family != 0 ? &found->peer : NULL,
+                                  .peer = found->peer.family != 0 ? &found->peer : nullptr,
                                   .prefix = found->address.prefix,
                                   .ifindex = found->ifindex};
     struct netlink netlink;

@@ -23,10 +23,11 @@ static void print_note(void *arg, const char *text)
     printf("note: %s\n", text);
 }
 
-/* Sets `ret` to the file to read, or to NULL for the environment. Returns -1 if both are given. */
+/* Sets `ret` to the file to read, or to nullptr for the environment. Returns -1 if both are given.
+ */
 static int choose_source(const struct options *options, const char **ret)
 {
-    if (options->file != NULL && conf_environment_is_used()) {
+    if (options->file != nullptr && conf_environment_is_used()) {
         (void)fprintf(stderr,
                       "vipgossipd: -c and %s cannot be used together: the configuration comes from "
                       "either a file or the environment\n",
@@ -34,20 +35,20 @@ static int choose_source(const struct options *options, const char **ret)
         return -1;
     }
     *ret = options->file;
-    if (*ret == NULL && !conf_environment_is_source())
+    if (*ret == nullptr && !conf_environment_is_source())
         *ret = CONF_FILE_DEFAULT;
     return 0;
 }
 
 static int test_configuration(const struct conf *conf, const char *file, bool verbose)
 {
-    conf_environment_notes(file, print_note, NULL);
-    conf_notes(conf, print_note, NULL);
+    conf_environment_notes(file, print_note, nullptr);
+    conf_notes(conf, print_note, nullptr);
     if (verbose) {
         printf("Settings that must match on every node (hash %08x):\n", (unsigned)conf_hash(conf));
         conf_print_hashed(conf, stdout);
     }
-    printf("%s: the configuration is valid\n", file != NULL ? file : "environment");
+    printf("%s: the configuration is valid\n", file != nullptr ? file : "environment");
     return fflush(stdout) == 0 ? START_EXIT_OK : START_EXIT_FAILED;
 }
 
@@ -66,17 +67,17 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
     struct conf_error error;
     const char *file;
 
-    if (obstacle != NULL) {
+    if (obstacle != nullptr) {
         report_error(options, obstacle);
         return START_EXIT_FAILED;
     }
     if (choose_source(options, &file) < 0)
         return START_EXIT_CONF;
-    if (options->action == OPTIONS_GROUPS && file != NULL)
+    if (options->action == OPTIONS_GROUPS && file != nullptr)
         groups_grant_read(file);
     const bool is_valid = reader_read(file, options->node, conf, &error) >= 0;
-    if (options->action == OPTIONS_GROUPS && file != NULL)
-        groups_hide_secrets(file, is_valid ? conf : NULL);
+    if (options->action == OPTIONS_GROUPS && file != nullptr)
+        groups_hide_secrets(file, is_valid ? conf : nullptr);
     if (!is_valid) {
         report_error(options, error.text);
         return START_EXIT_CONF;
@@ -85,8 +86,8 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
         return test_configuration(conf, file, options->verbose);
     if (options->action == OPTIONS_GROUPS)
         return groups_join(conf) == 0 ? START_EXIT_OK : START_EXIT_FAILED;
-    conf_environment_notes(file, reload_log_note, NULL);
-    if (file == NULL)
+    conf_environment_notes(file, reload_log_note, nullptr);
+    if (file == nullptr)
         locate_adapt_conf(conf);
     log_set_level(options->verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
     setup->verbose = options->verbose;
@@ -131,7 +132,7 @@ int main(int argc, char *argv[])
     if (options.action == OPTIONS_CLEANUP)
         return clean_up();
     setup = calloc(1, sizeof(*setup));
-    if (setup == NULL)
+    if (setup == nullptr)
         return START_EXIT_FAILED;
     const int result = run(&options, setup, title);
     explicit_bzero(setup, sizeof(*setup));

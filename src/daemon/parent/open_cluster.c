@@ -157,8 +157,8 @@ void members_apply(struct parent *parent)
         is_lagging(&parent->children[CHILD_CONNS]) || is_lagging(&parent->children[CHILD_GATEWAY]))
         return;
     /* If this fails, the engine repeats its request. */
-    conf = setup->conf.is_open ? malloc(sizeof(*conf)) : NULL;
-    if (conf != NULL) {
+    conf = setup->conf.is_open ? malloc(sizeof(*conf)) : nullptr;
+    if (conf != nullptr) {
         *conf = setup->conf;
         if (members->is_wanted)
             conf_members_set(conf, setup->self, &members->wanted);
@@ -296,8 +296,8 @@ void naming_step(struct parent *parent)
         return;
     naming->yields = false; /* the engine repeats its request if necessary */
     naming->check_ns = clock_now_ns() + NAME_POLL_NS;
-    conf = reload_is_under_way(parent) ? NULL : malloc(sizeof(*conf));
-    if (conf == NULL)
+    conf = reload_is_under_way(parent) ? nullptr : malloc(sizeof(*conf));
+    if (conf == nullptr)
         return;
     *conf = setup->conf;
     if (has_new_host_name(conf, name) &&

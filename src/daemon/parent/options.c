@@ -10,15 +10,15 @@
 #define SHORT_OPTIONS "c:n:tgCvVh"
 
 static const struct option long_options[] = {
-    {"config", required_argument, NULL, 'c'},
-    {"test", no_argument, NULL, 't'},
-    {"groups", no_argument, NULL, 'g'},
-    {"node", required_argument, NULL, 'n'},
-    {"verbose", no_argument, NULL, 'v'},
-    {"version", no_argument, NULL, 'V'},
-    {"help", no_argument, NULL, 'h'},
-    {"cleanup", no_argument, NULL, 'C'},
-    {NULL, 0, NULL, 0},
+    {"config", required_argument, nullptr, 'c'},
+    {"test", no_argument, nullptr, 't'},
+    {"groups", no_argument, nullptr, 'g'},
+    {"node", required_argument, nullptr, 'n'},
+    {"verbose", no_argument, nullptr, 'v'},
+    {"version", no_argument, nullptr, 'V'},
+    {"help", no_argument, nullptr, 'h'},
+    {"cleanup", no_argument, nullptr, 'C'},
+    {nullptr, 0, nullptr, 0},
 };
 
 /* optopt is the option's letter, whether known or not, or 0 for an unknown long option. */
@@ -28,7 +28,7 @@ static int refuse(int option, char *argv[], char *error, size_t size)
         (void)snprintf(error, size, "-%c needs a value; see vipgossipd --help", optopt);
     else if (optopt == 0)
         (void)snprintf(error, size, "unknown option %s; see vipgossipd --help", argv[optind - 1]);
-    else if (strchr(SHORT_OPTIONS, optopt) != NULL)
+    else if (strchr(SHORT_OPTIONS, optopt) != nullptr)
         (void)snprintf(error, size, "-%c takes no value; see vipgossipd --help", optopt);
     else
         (void)snprintf(error, size, "unknown option -%c; see vipgossipd --help", optopt);
@@ -42,7 +42,7 @@ int options_parse(int argc, char *argv[], struct options *ret, char *error, size
 
     optind = 0; /* resets getopt's state from any earlier call */
     opterr = 0;
-    while ((option = getopt_long(argc, argv, "+:" SHORT_OPTIONS, long_options, NULL)) != -1) {
+    while ((option = getopt_long(argc, argv, "+:" SHORT_OPTIONS, long_options, nullptr)) != -1) {
         if (option == '?' || option == ':')
             return refuse(option, argv, error, error_size);
         if (option == 'c')
@@ -59,8 +59,8 @@ int options_parse(int argc, char *argv[], struct options *ret, char *error, size
                        argv[optind]);
         return -1;
     }
-    if ((options.file != NULL && options.file[0] == '\0') ||
-        (options.node != NULL && options.node[0] == '\0')) {
+    if ((options.file != nullptr && options.file[0] == '\0') ||
+        (options.node != nullptr && options.node[0] == '\0')) {
         (void)snprintf(error, error_size,
                        "-c and -n need a non-empty value; see vipgossipd --help");
         return -1;

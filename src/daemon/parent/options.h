@@ -16,8 +16,8 @@ enum options_action {
 
 struct options {
     enum options_action action;
-    const char *file; /* -c, or NULL */
-    const char *node; /* -n, or NULL */
+    const char *file; /* -c, or nullptr */
+    const char *node; /* -n, or nullptr */
     bool verbose;     /* -v */
 };
 

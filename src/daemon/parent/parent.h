@@ -51,7 +51,7 @@ enum socket_pair {
 
 struct reload {
     struct reader reader;
-    struct reload_report *report; /* NULL unless the reader is running */
+    struct reload_report *report; /* nullptr unless the reader is running */
     struct ipc_reload *offer;     /* the new configuration, until it is applied or refused */
     bool is_wanted;               /* another reload was requested during this one */
     bool was_announced;           /* RELOADING=1 was sent to systemd */
@@ -98,7 +98,7 @@ struct seeds {
 };
 
 struct parent {
-    const char *file; /* NULL if configured by the environment */
+    const char *file; /* nullptr if configured by the environment */
     struct launch_title title;
     struct privilege_user user;
     struct ipc_setup *setup;              /* the running configuration */
@@ -131,7 +131,8 @@ struct parent {
 };
 
 /* Runs the daemon and returns its exit code. The caller sets only `conf` and `verbose` in `setup`.
- * `file` is read again on reload; NULL means that the configuration came from the environment. */
+ * `file` is read again on reload; nullptr means that the configuration came from the environment.
+ */
 int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title title);
 
 /* Runs until the keeper and the engine have exited. Returns true after a clean shutdown that was

@@ -35,7 +35,7 @@ struct reload_report {
 
 bool reload_is_under_way(const struct parent *parent)
 {
-    return parent->reload.report != NULL || parent->reload.offer != NULL;
+    return parent->reload.report != nullptr || parent->reload.offer != nullptr;
 }
 
 void reload_close(struct parent *parent)
@@ -44,8 +44,8 @@ void reload_close(struct parent *parent)
 
     sandbox_unmap_private(reload->report, sizeof(*reload->report));
     sandbox_unmap_private(reload->offer, sizeof(*reload->offer));
-    reload->report = NULL;
-    reload->offer = NULL;
+    reload->report = nullptr;
+    reload->offer = nullptr;
     explicit_bzero(&parent->keys->next, sizeof(parent->keys->next));
 }
 
@@ -91,7 +91,7 @@ static int complete_setup(const struct parent *parent, struct ipc_setup *setup,
     log_capture_errors(error->text, sizeof(error->text));
     const int self = locate_self(&setup->conf);
     const int result = self < 0 ? -1 : locate_interfaces(&setup->conf, self, &interfaces);
-    log_capture_errors(NULL, 0);
+    log_capture_errors(nullptr, 0);
     if (result < 0)
         return -1;
     setup->conf.identity = parent->setup->conf.identity;
@@ -158,9 +158,9 @@ static void start_reader(struct parent *parent)
 
     log_info("reloading the configuration");
     reload->report = report;
-    if (report != NULL)
+    if (report != nullptr)
         (void)sandbox_lock_secret(&report->keys, sizeof(report->keys));
-    if (report == NULL || reader_begin(&reload->reader, &job, &error) < 0)
+    if (report == nullptr || reader_begin(&reload->reader, &job, &error) < 0)
         fail(parent, error.text);
 }
 
@@ -177,7 +177,7 @@ void reload_begin(struct parent *parent)
     notify_send(text);
     reload->was_announced = true;
     reload->covers = reload->requested;
-    if (parent->file == NULL)
+    if (parent->file == nullptr)
         fail(parent, ENVIRONMENT_TEXT);
     else
         start_reader(parent);
@@ -202,7 +202,7 @@ static void retain_interfaces(const struct parent *parent, struct ipc_setup *set
     }
 }
 
-/* Describes how a reload changes the keys, or returns NULL. */
+/* Describes how a reload changes the keys, or returns nullptr. */
 static const char *key_change(const struct conf_keys *before, const struct conf_keys *after)
 {
     const bool first_stays = memcmp(before->cluster[0], after->cluster[0], KEY_BYTES) == 0;
@@ -217,7 +217,7 @@ static const char *key_change(const struct conf_keys *before, const struct conf_
     if (before->has_node_key != after->has_node_key ||
         (after->has_node_key && memcmp(before->node_key, after->node_key, KEY_BYTES) != 0))
         return "node key changed";
-    return NULL;
+    return nullptr;
 }
 
 static void describe_reload(const struct parent *parent, const struct conf_reload *change,
@@ -226,7 +226,7 @@ static void describe_reload(const struct parent *parent, const struct conf_reloa
     const char *keys = key_change(&parent->keys->current, &parent->keys->next);
     size_t used = 0;
 
-    if (keys != NULL)
+    if (keys != nullptr)
         used = (size_t)snprintf(offer->text, sizeof(offer->text), "%s; ", keys);
     conf_change_text(change, &offer->change, offer->text + used, sizeof(offer->text) - used);
 }
@@ -306,7 +306,7 @@ void reload_members(struct parent *parent, const struct conf *conf)
     struct conf_error error = {.text = "out of memory"};
 
     parent->reload.offer = offer;
-    if (offer != NULL) {
+    if (offer != nullptr) {
         offer->is_automatic = 1;
         offer->setup = *parent->setup;
         offer->setup.conf = *conf;
@@ -319,7 +319,7 @@ void reload_members(struct parent *parent, const struct conf *conf)
         parent->keys->inherits =
             conf_nodes(conf) & ~offer->change.nodes & ~(UINT64_C(1) << parent->setup->self);
     }
-    if (offer == NULL || derive_and_send(parent, &change, &error) < 0) {
+    if (offer == nullptr || derive_and_send(parent, &change, &error) < 0) {
         log_error("cannot update the list of nodes: %s", error.text);
         finish(parent);
     }
@@ -336,13 +336,13 @@ static void handle_report(struct parent *parent)
         return;
     }
     reload->offer = sandbox_map_private(sizeof(*reload->offer));
-    if (reload->offer != NULL) {
+    if (reload->offer != nullptr) {
         reload->offer->setup = report->setup;
         parent->keys->next = report->keys;
     }
     sandbox_unmap_private(report, sizeof(*report));
-    reload->report = NULL;
-    if (reload->offer == NULL || make_offer(parent, &error) < 0)
+    reload->report = nullptr;
+    if (reload->offer == nullptr || make_offer(parent, &error) < 0)
         fail(parent, error.text);
 }
 
@@ -354,8 +354,8 @@ void reload_log_note(void *arg, const char *text)
 
 void reload_log_notes(const struct conf *conf)
 {
-    conf_pause_notes(conf, reload_log_note, NULL);
-    conf_notes_logged(conf, reload_log_note, NULL);
+    conf_pause_notes(conf, reload_log_note, nullptr);
+    conf_notes_logged(conf, reload_log_note, nullptr);
 }
 
 /* Completes a reload after the keeper and the engine have switched. */
@@ -387,7 +387,7 @@ void reload_step(struct parent *parent)
         fail(parent, error.text);
     else if (state == READER_DONE)
         handle_report(parent);
-    if (reload->offer != NULL && parent->keeper_state.answered == reload->offered) {
+    if (reload->offer != nullptr && parent->keeper_state.answered == reload->offered) {
         if (parent->keeper_state.generation == reload->offer->generation)
             commit(parent); /* otherwise the engine has logged why it refused */
         finish(parent);

@@ -89,7 +89,7 @@ static int bind_with_mode(int fd, const struct sockaddr_un *address)
     (void)umask(mask);
     if (result < 0)
         return -error;
-    if (group != NULL && !has_group(address->sun_path, group->gr_gid) &&
+    if (group != nullptr && !has_group(address->sun_path, group->gr_gid) &&
         lchown(address->sun_path, (uid_t)-1, group->gr_gid) < 0)
         log_warning("cannot change the group of %s to %s: %s", address->sun_path, PRIVILEGE_GROUP,
                     strerror(errno));
@@ -159,7 +159,7 @@ void control_socket_close(int fd, const char *path)
 
 uint64_t abstain_duration_ms(const struct abstain_note *note, const char *boot_id, uint64_t now_ms)
 {
-    if (note == NULL || strcmp(note->boot_id, boot_id) != 0)
+    if (note == nullptr || strcmp(note->boot_id, boot_id) != 0)
         return LEASE_MAX_MS;
     const uint64_t former_ms = note->former_ms > now_ms ? note->former_ms - now_ms : 0;
 
@@ -198,7 +198,7 @@ static bool read_voted_note(const char *path, struct abstain_note *ret)
         strncmp(text, VOTED_HEADER, strlen(VOTED_HEADER)) != 0)
         return false;
     const char *boot_id = strtok_r(rest, " ", &rest);
-    if (boot_id == NULL || strlen(boot_id) >= sizeof(ret->boot_id))
+    if (boot_id == nullptr || strlen(boot_id) >= sizeof(ret->boot_id))
         return false;
     (void)snprintf(ret->boot_id, sizeof(ret->boot_id), "%s", boot_id);
     return parse_number(&rest, ' ', &ret->lease_ms) && parse_number(&rest, '\0', &ret->former_ms);
@@ -251,7 +251,7 @@ uint64_t abstain_begin(const char *control_socket, uint64_t lease_ns, int *ret_e
     (void)snprintf(path, sizeof(path), "%s" VOTED_SUFFIX, control_socket);
     int result = boot_id_read(boot_id);
     const bool has_note = result == 0 && boot_id[0] != '\0' && read_voted_note(path, &note);
-    const uint64_t abstain_ms = abstain_duration_ms(has_note ? &note : NULL, boot_id, now_ms);
+    const uint64_t abstain_ms = abstain_duration_ms(has_note ? &note : nullptr, boot_id, now_ms);
     /* Add an eighth, because CLOCK_BOOTTIME may be slewed. */
     note = (struct abstain_note){.lease_ms = lease_ns / NS_PER_MS,
                                  .former_ms = now_ms + abstain_ms + abstain_ms / 8};
@@ -311,7 +311,7 @@ uint64_t duplicate_pause_ns(const struct duplicate_note *note, uint64_t now_ms)
 {
     uint64_t pause_ns = PAUSE_MIN_NS;
 
-    if (note == NULL || note->times == 0 || now_ms < note->ended_ms ||
+    if (note == nullptr || note->times == 0 || now_ms < note->ended_ms ||
         now_ms - note->ended_ms > AUTO_RESTART_MS)
         return 0;
     for (uint32_t i = 1; i < note->times && pause_ns < PAUSE_MAX_NS; i++)

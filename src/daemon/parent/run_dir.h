@@ -36,7 +36,7 @@ struct abstain_note {
     uint64_t former_ms; /* when the votes of all runs before that one expire */
 };
 
-/* Returns how long a run that starts at `now_ms` must not vote. `note` may be NULL. */
+/* Returns how long a run that starts at `now_ms` must not vote. `note` may be nullptr. */
 uint64_t abstain_duration_ms(const struct abstain_note *note, const char *boot_id, uint64_t now_ms);
 
 /* Reads the vote file and writes a new one for leases of at most `lease_ns`; call before casting
@@ -72,7 +72,7 @@ struct duplicate_file {
     bool is_recorded;
 };
 
-/* Returns how long a run that starts at `now_ms` must wait. `note` may be NULL. */
+/* Returns how long a run that starts at `now_ms` must wait. `note` may be nullptr. */
 uint64_t duplicate_pause_ns(const struct duplicate_note *note, uint64_t now_ms);
 
 /* Reads the duplicate-node file and empties it, so that restarting a waiting daemon skips the wait.

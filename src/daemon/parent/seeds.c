@@ -33,7 +33,7 @@ static const char *const readable[] = {
     "/usr/lib64",
     "/usr/local/lib",
     "/var/lib/libvirt/dnsmasq",
-    NULL,
+    nullptr,
 };
 
 #define WRITE_FLAGS (O_ACCMODE | O_CREAT | O_TRUNC)
@@ -97,16 +97,16 @@ static void look_up(void *arg, void *ret)
     const struct conf *conf = &parent->setup->conf;
     const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM};
     struct seeds_answer *answer = ret;
-    struct addrinfo *list = NULL;
+    struct addrinfo *list = nullptr;
 
     *answer = (struct seeds_answer){.error = EAI_SYSTEM};
     if (resolver_confine(&parent->user) < 0)
         return;
     answer->error =
-        getaddrinfo(conf_word(conf, &conf->join, parent->seeds.join_index), NULL, &hints, &list);
+        getaddrinfo(conf_word(conf, &conf->join, parent->seeds.join_index), nullptr, &hints, &list);
     if (answer->error != 0)
         return;
-    for (const struct addrinfo *one = list; one != NULL; one = one->ai_next)
+    for (const struct addrinfo *one = list; one != nullptr; one = one->ai_next)
         if (answer->count < SEEDS_PER_NAME &&
             endpoint_read(one->ai_addr, &answer->addresses[answer->count]))
             answer->count++;

@@ -118,10 +118,10 @@ static int wait_for_self(struct parent *parent, int *ret_self)
     notify_send("READY=1\nSTATUS=waiting for this host to get a node address");
     do {
         end = wait_a_second(parent);
-        if (parent->file == NULL)
+        if (parent->file == nullptr)
             locate_adapt_conf(conf);
         if (conf->is_open)
-            (void)identity_find(conf, NULL, &(struct conf_error){0});
+            (void)identity_find(conf, nullptr, &(struct conf_error){0});
         *ret_self = end == CONTINUE ? locate_self(conf) : LOCATE_NONE;
     } while (end == CONTINUE && *ret_self == LOCATE_NONE);
     return stop_idle_engine(parent, end);
@@ -154,7 +154,7 @@ static int open_descriptors(struct parent *parent)
     (void)sigaddset(&set, SIGINT);
     (void)sigaddset(&set, SIGHUP);
     (void)sigaddset(&set, SIGCHLD);
-    if (sigprocmask(SIG_BLOCK, &set, NULL) < 0)
+    if (sigprocmask(SIG_BLOCK, &set, nullptr) < 0)
         return -errno;
     parent->signal_fd = signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
     parent->due_fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
@@ -179,7 +179,7 @@ static bool is_started_first(void)
 {
     const char *value = getenv("SWARM_START_FIRST");
 
-    return value != NULL && strcmp(value, "yes") == 0 && (getpid() == 1 || getppid() == 1);
+    return value != nullptr && strcmp(value, "yes") == 0 && (getpid() == 1 || getppid() == 1);
 }
 
 /* Waits until the old daemon has exited, and opens the control socket. Until then the old daemon
@@ -208,7 +208,7 @@ static int wait_for_predecessor(struct parent *parent)
 static int find_identity(struct conf *conf)
 {
     struct conf_error error;
-    const int result = identity_find(conf, NULL, &error);
+    const int result = identity_find(conf, nullptr, &error);
 
     if (result < 0)
         log_error("%s", error.text);
@@ -266,7 +266,7 @@ static int check_capabilities(const struct ipc_setup *setup)
 {
     const char *missing = privilege_missing();
 
-    if (missing == NULL || conf_stays_witness(&setup->conf, setup->self))
+    if (missing == nullptr || conf_stays_witness(&setup->conf, setup->self))
         return 0;
     log_error("%s is missing: run vipgossipd as root; under systemd, set "
               "AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW; for a container, use "
@@ -374,7 +374,7 @@ static int run_children(struct parent *parent)
 /* Returns true in a container whose VIPs come from the variables of a keepalived image. */
 static bool replaces_keepalived_image(const struct parent *parent)
 {
-    return parent->file == NULL && (parent->setup->deployment & IPC_IN_CONTAINER) != 0 &&
+    return parent->file == nullptr && (parent->setup->deployment & IPC_IN_CONTAINER) != 0 &&
            conf_environment_has_keepalived_vips();
 }
 
@@ -407,10 +407,10 @@ static int run(struct parent *parent)
  * systemd. */
 static uint8_t find_deployment(const char *file)
 {
-    const bool is_container = getenv("INVOCATION_ID") == NULL &&
-                              (file == NULL || getpid() == 1 || getenv("container") != NULL);
+    const bool is_container = getenv("INVOCATION_ID") == nullptr &&
+                              (file == nullptr || getpid() == 1 || getenv("container") != nullptr);
 
-    return (file == NULL ? IPC_FROM_ENVIRONMENT : 0) | (is_container ? IPC_IN_CONTAINER : 0) |
+    return (file == nullptr ? IPC_FROM_ENVIRONMENT : 0) | (is_container ? IPC_IN_CONTAINER : 0) |
            (installed_lacks_units("") ? IPC_LACKS_UNITS : 0);
 }
 
@@ -426,7 +426,7 @@ int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title 
                             .control_fd = -1,
                             .stop_end_ns = CLOCK_NEVER_NS};
 
-    if (parent.keys == NULL) {
+    if (parent.keys == nullptr) {
         log_error("cannot allocate memory for the keys: %s", strerror(errno));
         return START_EXIT_FAILED;
     }

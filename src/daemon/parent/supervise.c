@@ -304,7 +304,7 @@ static void reap_orphans(const struct parent *parent)
         siginfo_t info = {0};
 
         if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) < 0 || info.si_pid == 0 ||
-            is_supervised(parent, info.si_pid) || waitpid(info.si_pid, NULL, WNOHANG) <= 0)
+            is_supervised(parent, info.si_pid) || waitpid(info.si_pid, nullptr, WNOHANG) <= 0)
             return;
     }
 }

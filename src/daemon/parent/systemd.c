@@ -26,7 +26,7 @@ void notify_send(const char *text)
     const char *path = getenv("NOTIFY_SOCKET");
     struct sockaddr_un to = {.sun_family = AF_UNIX};
 
-    if (path == NULL || (path[0] != '/' && path[0] != '@'))
+    if (path == nullptr || (path[0] != '/' && path[0] != '@'))
         return;
     const size_t length = strlen(path);
     if (length > sizeof(to.sun_path))
@@ -48,21 +48,21 @@ static uint64_t environment_number(const char *name)
     const char *text = getenv(name);
     uint64_t number;
 
-    return text != NULL && number_parse(text, UINT64_MAX / NS_PER_US, &number) ? number : 0;
+    return text != nullptr && number_parse(text, UINT64_MAX / NS_PER_US, &number) ? number : 0;
 }
 
 uint64_t notify_watchdog_ns(void)
 {
     const uint64_t pid = environment_number("WATCHDOG_PID");
 
-    if (getenv("WATCHDOG_PID") != NULL && pid != (uint64_t)getpid())
+    if (getenv("WATCHDOG_PID") != nullptr && pid != (uint64_t)getpid())
         return 0; /* the variables were inherited from another service */
     return environment_number("WATCHDOG_USEC") * NS_PER_US / 2;
 }
 
 static int join_group(const char *user, const char *group)
 {
-    const char *const arguments[] = {"usermod", "-a", "-G", group, user, NULL};
+    const char *const arguments[] = {"usermod", "-a", "-G", group, user, nullptr};
     const int result = launch_run(arguments);
 
     if (result < 0) {
@@ -84,7 +84,7 @@ int groups_join(const struct conf *conf)
     gid_t groups[CONF_CLIENTS_MAX];
     int result = 0;
 
-    if (user == NULL) {
+    if (user == nullptr) {
         log_error("user " PRIVILEGE_USER " does not exist");
         return -1;
     }
@@ -93,9 +93,9 @@ int groups_join(const struct conf *conf)
         /* Never add the daemon to root's group. */
         const struct group *group = groups[i] != 0 && !privilege_is_member(user, groups[i], false)
                                         ? getgrgid(groups[i])
-                                        : NULL;
+                                        : nullptr;
 
-        if (group != NULL && join_group(PRIVILEGE_USER, group->gr_name) < 0)
+        if (group != nullptr && join_group(PRIVILEGE_USER, group->gr_name) < 0)
             result = -1;
     }
     return result;
@@ -112,7 +112,7 @@ static bool give_to_group(const char *path, mode_test *needs_change)
     struct stat status;
     bool ret = false;
 
-    if (user != NULL && fd >= 0 && fstat(fd, &status) == 0 && S_ISREG(status.st_mode) &&
+    if (user != nullptr && fd >= 0 && fstat(fd, &status) == 0 && S_ISREG(status.st_mode) &&
         needs_change(&status)) {
         ret = fchown(fd, (uid_t)-1, user->pw_gid) == 0 &&
               fchmod(fd, (status.st_mode & S_IRWXU) | S_IRGRP) == 0;
@@ -146,7 +146,7 @@ static bool may_url_have_secret(const char *text)
 {
     const char *path = conf_url_split(text).path;
 
-    return strchr(text, '@') != NULL ||
+    return strchr(text, '@') != nullptr ||
            path[strspn(path, "abcdefghijklmnopqrstuvwxyz/._-")] != '\0';
 }
 
@@ -175,18 +175,18 @@ static bool has_webhook_text(const char *path)
     char line[4096];
     bool ret = false;
 
-    if (file == NULL)
+    if (file == nullptr)
         return false;
-    while (!ret && fgets(line, sizeof(line), file) != NULL)
+    while (!ret && fgets(line, sizeof(line), file) != nullptr)
         ret = fnmatch("*webhook*([ \t])=*://*", line, FNM_EXTMATCH) == 0 &&
-              strstr(line, "YOUR-TOPIC") == NULL;
+              strstr(line, "YOUR-TOPIC") == nullptr;
     (void)fclose(file);
     return ret;
 }
 
 void groups_hide_secrets(const char *path, const struct conf *conf)
 {
-    if ((conf == NULL || may_have_secret(conf) || has_webhook_text(path)) &&
+    if ((conf == nullptr || may_have_secret(conf) || has_webhook_text(path)) &&
         give_to_group(path, is_public))
         log_notice("%s may contain a password, so other users can no longer read it", path);
 }

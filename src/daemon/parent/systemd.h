@@ -23,5 +23,5 @@ int groups_join(const struct conf *conf);
 void groups_grant_read(const char *path);
 
 /* Hides a configuration file from other users if it may contain a password or a token. `conf` is
- * its content, or NULL if it is invalid, and so could contain anything. */
+ * its content, or nullptr if it is invalid, and so could contain anything. */
 void groups_hide_secrets(const char *path, const struct conf *conf);

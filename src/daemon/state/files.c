@@ -24,7 +24,7 @@ struct file_text {
 };
 
 /* Reads a file and NUL-terminates its text. Returns the length, 0 if the file is missing, or
- * -errno. `ret_written` receives the modification time, and may be NULL. */
+ * -errno. `ret_written` receives the modification time, and may be nullptr. */
 static long file_read(const char *directory, const char *name, struct file_text ret,
                       struct timespec *ret_written)
 {
@@ -37,7 +37,7 @@ static long file_read(const char *directory, const char *name, struct file_text 
     if (fd < 0)
         return errno == ENOENT || errno == ENOTDIR ? 0 : -errno;
     const ssize_t length = textfile_read_fd(fd, ret.bytes, ret.max + 2);
-    if (ret_written != NULL && fstat(fd, &status) == 0)
+    if (ret_written != nullptr && fstat(fd, &status) == 0)
         *ret_written = status.st_mtim;
     (void)close(fd);
     return length > (ssize_t)ret.max ? -EFBIG : length;
@@ -57,7 +57,7 @@ struct cluster_file {
 static void cluster_file_read(const struct conf *conf, const struct cluster_file *file,
                               struct file_text text, void *ret)
 {
-    const long length = file_read(conf->state_dir, file->name, text, NULL);
+    const long length = file_read(conf->state_dir, file->name, text, nullptr);
     char *rest = text.bytes;
 
     memset(ret, 0, file->size);
@@ -165,7 +165,7 @@ int drained_open(struct drained *drain, const struct conf *conf)
                   conf->state_dir, strerror((int)-length));
         return -1;
     }
-    for (char *line = strsep(&rest, "\n"); line != NULL; line = strsep(&rest, "\n"))
+    for (char *line = strsep(&rest, "\n"); line != nullptr; line = strsep(&rest, "\n"))
         parse_drained_line(drain, conf, line);
     drain->directory = open_directory(conf->state_dir);
     return 0;
@@ -222,7 +222,7 @@ static bool parse_identity(char *text, void *arg)
     const char *name = strsep(&text, " ");
     const char *rest = text;
 
-    if (rest == NULL || !name_is_valid(name) || !number_next(&rest, 16, &ret->machine) ||
+    if (rest == nullptr || !name_is_valid(name) || !number_next(&rest, 16, &ret->machine) ||
         *rest != ' ')
         return false;
     memcpy(ret->name, name, strlen(name));
@@ -262,7 +262,7 @@ int identity_file_write(int directory, const char *cluster, const struct conf_id
 
 static bool parse_number(const char *word, unsigned base, uint64_t max, uint64_t *ret)
 {
-    return word != NULL && number_next(&word, base, ret) && *word == '\0' && *ret <= max;
+    return word != nullptr && number_next(&word, base, ret) && *word == '\0' && *ret <= max;
 }
 
 static bool parse_member(char *line, struct conf_member *ret)
@@ -276,7 +276,7 @@ static bool parse_member(char *line, struct conf_member *ret)
         return false;
     memcpy(ret->name, name, strlen(name) + 1);
     ret->priority = (uint8_t)priority;
-    while (line != NULL)
+    while (line != nullptr)
         if (ret->address_count == CONF_PATHS_MAX ||
             !conf_address_parse(strsep(&line, " "), &ret->addresses[ret->address_count++]))
             return false;
@@ -310,7 +310,7 @@ static bool parse_members(char *text, void *arg)
 {
     struct ipc_saved_members *ret = arg;
 
-    while (text != NULL && text[0] != '\0')
+    while (text != nullptr && text[0] != '\0')
         if (!parse_line(strsep(&text, "\n"), ret))
             return false;
     return conf_members_are_valid(&ret->members);

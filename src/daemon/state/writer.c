@@ -87,7 +87,7 @@ static int confine(struct state *state)
     sandbox_forbid_dumps();     /* a change of user may have made the process dumpable */
     if (state->file == -EACCES) /* root may lack CAP_DAC_OVERRIDE, so retry as the owner */
         state->file = open_events(setup->directory);
-    sandbox_try_forbid_files(setup->directory >= 0 ? setup->path : NULL, "state process");
+    sandbox_try_forbid_files(setup->directory >= 0 ? setup->path : nullptr, "state process");
     result = sandbox_filter_calls(&list);
     return result == -ENOSYS ? 0 : result;
 }
@@ -174,7 +174,8 @@ static void lock_events(struct state *state)
 {
     while (flock(state->file, LOCK_EX | LOCK_NB) < 0 && errno == EWOULDBLOCK)
         if (poll_sockets(state, 0, PAUSE_MS) != 0)
-            (void)poll(NULL, 0, PAUSE_MS); /* the engine has exited, but its events are unsaved */
+            (void)poll(nullptr, 0,
+                       PAUSE_MS); /* the engine has exited, but its events are unsaved */
 }
 
 /* Sends the saved events to the engine, oldest first. */

@@ -100,7 +100,7 @@ static void write_rest(const struct draft *draft, const struct item *item,
             write_placeholder(draft, item, *++at, ret);
         else
             (void)buffer_append_or_mark(ret, PREDICATE_MAX, "%c", *at);
-    if (item->past_outage != NULL)
+    if (item->past_outage != nullptr)
         (void)buffer_append_or_mark(ret, PREDICATE_MAX, "; %s", item->past_outage);
 }
 
@@ -197,8 +197,8 @@ static void describe_call(const struct ipc_hook_call *call, struct fact *ret)
     memcpy(ret->holder, call->holder, sizeof ret->holder);
     memcpy(ret->check, call->check, sizeof ret->check);
     memcpy(ret->peer, call->peer, sizeof ret->peer);
-    ret->addresses = size > 0 ? malloc(size) : NULL;
-    if (ret->addresses != NULL) {
+    ret->addresses = size > 0 ? malloc(size) : nullptr;
+    if (ret->addresses != nullptr) {
         memcpy(ret->addresses, call->addresses, size);
         ret->address_count = call->address_count;
     }
@@ -229,7 +229,7 @@ static void describe_item(const struct draft *draft, const struct item *item, st
     ret->event = wording_of(draft, item)->event;
     ret->is_first_hold = item->kind == ITEM_MOVED && subject->moves.is_first != 0;
     ipc_text_set(ret->reason, sizeof ret->reason, item->reason);
-    if (item->call != NULL) {
+    if (item->call != nullptr) {
         describe_call(item->call, ret);
     } else if (subject->kind == SUBJECT_CHECK) {
         memcpy(ret->check, subject->name, sizeof ret->check);
@@ -251,9 +251,9 @@ static void describe_item(const struct draft *draft, const struct item *item, st
 
 static void add_fact(const struct draft *draft, const struct item *item, struct bulletin *ret)
 {
-    if (ret->first.event == NULL)
+    if (ret->first.event == nullptr)
         describe_item(draft, item, &ret->first);
-    else if (ret->others != NULL)
+    else if (ret->others != nullptr)
         describe_item(draft, item, &ret->others[ret->other_count++]);
 }
 
@@ -263,7 +263,7 @@ static bool is_one_sided(const struct ipc_situation *now, const struct item *ite
      * the hook's events about this node. */
     for (const struct item *item = items; item < items + count; item++)
         if (item->kind == ITEM_MOVED || item->kind == ITEM_FLAPPING ||
-            (item->call != NULL && item->kind != ITEM_NODE_LOST))
+            (item->call != nullptr && item->kind != ITEM_NODE_LOST))
             return false;
     return now->is_alone != 0;
 }
@@ -273,8 +273,9 @@ void bulletin_write(const struct ipc_situation *now, const struct item *items, s
 {
     const struct draft draft = {now, items, count, ret->text};
 
-    *ret = (struct bulletin){.is_one_sided = is_one_sided(now, items, count),
-                             .others = count > 1 ? calloc(count - 1, sizeof *ret->others) : NULL};
+    *ret =
+        (struct bulletin){.is_one_sided = is_one_sided(now, items, count),
+                          .others = count > 1 ? calloc(count - 1, sizeof *ret->others) : nullptr};
     memcpy(ret->node, now->self, sizeof ret->node);
     for (unsigned kind = 0; kind < ITEM_KIND_COUNT; kind++)
         for (const struct item *item = items; item < items + count; item++)
@@ -306,7 +307,7 @@ void bulletin_update(struct bulletin *bulletin, const struct ipc_situation *now)
         const struct ipc_subject *vip = ipc_find_subject(now, SUBJECT_VIP, fact->vip);
 
         if ((bulletin->is_overdue || fact->is_first_hold) && strcmp(fact->event, "holding") == 0 &&
-            vip != NULL && strcmp(vip->holder, now->self) != 0)
+            vip != nullptr && strcmp(vip->holder, now->self) != 0)
             fact->event = "held";
     }
 }
@@ -314,10 +315,10 @@ void bulletin_update(struct bulletin *bulletin, const struct ipc_situation *now)
 void bulletin_free(struct bulletin *bulletin)
 {
     free(bulletin->first.addresses);
-    bulletin->first.addresses = NULL;
+    bulletin->first.addresses = nullptr;
     for (size_t i = 0; i < bulletin->other_count; i++)
         free(bulletin->others[i].addresses);
     free(bulletin->others);
-    bulletin->others = NULL;
+    bulletin->others = nullptr;
     bulletin->other_count = 0;
 }

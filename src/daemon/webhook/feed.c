@@ -42,10 +42,10 @@ void feed_add(struct feed *feed, struct news *news, const struct ipc_hook_call *
 {
     const size_t size = ipc_hook_call_size(call->address_count);
     const bool is_change = call->event <= IPC_EVENT_NODE_BACK || call->event == IPC_EVENT_HEALTH;
-    struct ipc_hook_call *copy = is_change && feed->count < FEED_MAX ? malloc(size) : NULL;
+    struct ipc_hook_call *copy = is_change && feed->count < FEED_MAX ? malloc(size) : nullptr;
     struct ipc_subject subject;
 
-    if (copy == NULL)
+    if (copy == nullptr)
         return;
     if (feed->count == 0)
         feed->first_ns = now_ns;
@@ -78,7 +78,7 @@ static void update_reasons(const struct feed *feed, const struct ipc_situation *
         struct ipc_hook_call *call = feed->calls[i];
         const struct ipc_subject *vip = ipc_find_subject(now, SUBJECT_VIP, call->vip);
 
-        if (call->event == IPC_EVENT_HOLDING && vip != NULL &&
+        if (call->event == IPC_EVENT_HOLDING && vip != nullptr &&
             !has_sibling(feed, call, i + 1, feed->count))
             ipc_text_set(call->reason, sizeof call->reason, vip->moves.reason);
     }
@@ -99,7 +99,7 @@ bool feed_next(struct feed *feed, const struct ipc_situation *now, struct bullet
 {
     struct ipc_subject subjects[FEED_MAX];
     struct item items[FEED_MAX];
-    struct ipc_hook_call *posted[FEED_MAX] = {NULL};
+    struct ipc_hook_call *posted[FEED_MAX] = {nullptr};
     struct feed rest = {.first_ns = feed->first_ns, .last_ns = feed->last_ns};
     unsigned count = 0;
 

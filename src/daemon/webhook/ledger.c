@@ -36,7 +36,7 @@ void ledger_format(const struct news *news, char ret[static LEDGER_MAX])
 
 static int index_of(const char *word, const char *const *words, int count)
 {
-    for (int i = 0; word != NULL && i < count; i++)
+    for (int i = 0; word != nullptr && i < count; i++)
         if (strcmp(word, words[i]) == 0)
             return i;
     return -1;
@@ -49,11 +49,11 @@ static void parse_line(char *line, struct news *news)
     const int reported = index_of(strsep(&line, " "), conditions, CONDITION_UNKNOWN);
     const char *debt = strsep(&line, " ");
 
-    if (kind < 0 || reported < 0 || line == NULL || name[0] == '\0')
+    if (kind < 0 || reported < 0 || line == nullptr || name[0] == '\0')
         return;
     struct topic *topic = news_topic(news, (enum subject_kind)kind, name);
 
-    if (topic == NULL)
+    if (topic == nullptr)
         return;
     topic->reported = (enum condition)reported;
     topic->is_owed = strcmp(debt, "owed") == 0;
@@ -62,7 +62,7 @@ static void parse_line(char *line, struct news *news)
 
 void ledger_parse(const char *text, struct news *news)
 {
-    for (const char *end; (end = strchr(text, '\n')) != NULL; text = end + 1) {
+    for (const char *end; (end = strchr(text, '\n')) != nullptr; text = end + 1) {
         char line[LEDGER_LINE_MAX];
 
         if (snprintf(line, sizeof line, "%.*s", (int)(end - text), text) < (int)sizeof line)

@@ -27,7 +27,7 @@ struct topic *news_topic(struct news *news, enum subject_kind kind, const char *
         if (news->topics[i].subject.kind == kind && strcmp(news->topics[i].subject.name, name) == 0)
             return &news->topics[i];
     if (news->count == NEWS_TOPICS_MAX)
-        return NULL;
+        return nullptr;
     struct topic *topic = &news->topics[news->count++];
 
     *topic = (struct topic){.subject.kind = (uint8_t)kind, .seen = CONDITION_UNKNOWN};
@@ -74,7 +74,7 @@ static void observe(struct news *news, const struct ipc_situation *now)
         const struct ipc_subject *subject =
             ipc_find_subject(now, (enum subject_kind)topic->subject.kind, topic->subject.name);
 
-        if (subject != NULL) {
+        if (subject != nullptr) {
             if (subject->kind == SUBJECT_NODE && subject->condition == CONDITION_FINE &&
                 topic->seen != CONDITION_FINE)
                 news->arrival_ns = now->now_ns;
@@ -83,7 +83,7 @@ static void observe(struct news *news, const struct ipc_situation *now)
             observe_removal(topic, now);
         }
         relieve_absent_nodes(topic, now);
-        if (subject != NULL || !topic_is_closed(topic))
+        if (subject != nullptr || !topic_is_closed(topic))
             news->topics[kept++] = *topic;
     }
     news->count = kept;
@@ -128,7 +128,7 @@ static struct item make_item(enum item_kind kind, const struct topic *topic, con
                          .failures = subject->incidents.count,
                          .subject = subject,
                          .reason = reason,
-                         .past_outage = owes_outage ? subject->past_outage : NULL,
+                         .past_outage = owes_outage ? subject->past_outage : nullptr,
                          .follows_crash = !topic->has_sent && subject->moves.ends_crash != 0};
 }
 
@@ -139,7 +139,7 @@ void news_note_posted(struct news *news, const struct item *item)
     struct topic *topic =
         news_topic(news, (enum subject_kind)item->subject->kind, item->subject->name);
 
-    if (topic != NULL)
+    if (topic != nullptr)
         topic->posted |= UINT32_C(1) << (item->kind == ITEM_GAINED ? ITEM_MOVED : item->kind);
 }
 

@@ -58,17 +58,17 @@ static escapes lookalikes = {
     [']'] = "]" ZERO_WIDTH_SPACE,
 };
 
-static const char *const plain_headers[] = {"Content-Type: text/plain; charset=utf-8", NULL};
-static const char *const json_headers[] = {"Content-Type: application/json", NULL};
+static const char *const plain_headers[] = {"Content-Type: text/plain; charset=utf-8", nullptr};
+static const char *const json_headers[] = {"Content-Type: application/json", nullptr};
 /* With these, an ntfy server under any name shows the text instead of the JSON. */
 static const char *const template_headers[] = {"Content-Type: application/json", "X-Template: yes",
-                                               "X-Message: {{.text}}", NULL};
+                                               "X-Message: {{.text}}", nullptr};
 
 static bool host_has(const struct conf_url *url, const char *part)
 {
     const char *found = strcasestr(url->host, part);
 
-    return found != NULL && found < url->host + url->host_length;
+    return found != nullptr && found < url->host + url->host_length;
 }
 
 static bool path_ends_with(const struct conf_url *url, const char *end)
@@ -79,18 +79,18 @@ static bool path_ends_with(const struct conf_url *url, const char *end)
            strncasecmp(url->path + url->path_length - length, end, length) == 0;
 }
 
-/* Returns the start of the parameter's value, or NULL. */
+/* Returns the start of the parameter's value, or nullptr. */
 static const char *find_parameter(const struct conf_url *url, const char *name)
 {
-    for (const char *at = url->query; at != NULL && *at != '\0'; at = strchr(at + 1, '&'))
+    for (const char *at = url->query; at != nullptr && *at != '\0'; at = strchr(at + 1, '&'))
         if (strncmp(at + 1, name, strlen(name)) == 0 && at[1 + strlen(name)] == '=')
             return at + 2 + strlen(name);
-    return NULL;
+    return nullptr;
 }
 
 static bool has_parameter(const struct conf_url *url, const char *name)
 {
-    return find_parameter(url, name) != NULL;
+    return find_parameter(url, name) != nullptr;
 }
 
 /* A self-hosted chat can have any host name, and programs use /hooks/NAME too. But a path of
@@ -102,7 +102,7 @@ static bool has_chat_hook(const struct conf_url *url)
     static const char letters[] = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     const char *key = memmem(url->path, url->path_length, hooks, strlen(hooks));
 
-    if (key == NULL)
+    if (key == nullptr)
         return false;
     key += strlen(hooks);
     const size_t length = strspn(key, letters);
@@ -116,7 +116,7 @@ static enum receiver find_receiver(const char *text)
 {
     struct conf_url url;
 
-    if (conf_url_parse(text, &url) != NULL)
+    if (conf_url_parse(text, &url) != nullptr)
         return RECEIVER_OTHER;
     if (has_parameter(&url, "template") || has_parameter(&url, "tpl"))
         return RECEIVER_TEMPLATE;
@@ -148,7 +148,7 @@ static json_t *escape(const char *line, escapes table)
     for (; *line != '\0'; line++) {
         const unsigned char byte = (unsigned char)*line;
 
-        if (byte < ASCII_COUNT && table[byte] != NULL)
+        if (byte < ASCII_COUNT && table[byte] != nullptr)
             end = stpcpy(end, table[byte]);
         else
             *end++ = *line;
@@ -165,7 +165,7 @@ static void write_line(const struct conf *conf, const struct bulletin *bulletin,
     struct tm local;
 
     tzset(); /* localtime_r() alone would not notice a new time zone */
-    if (localtime_r(&seconds, &local) != NULL)
+    if (localtime_r(&seconds, &local) != nullptr)
         (void)strftime(when, sizeof when, "%Y-%m-%d %H:%M:%S %Z", &local);
     (void)snprintf(ret, LINE_MAX_BYTES, "%s (from %s, cluster %s, %s)", bulletin->text,
                    bulletin->node, conf->cluster, when);
@@ -184,7 +184,7 @@ static json_t *make_addresses(const struct conf *conf, const struct fact *fact)
 {
     const int vip = fact->vip[0] != '\0' ? conf_vip_index(conf, fact->vip) : -1;
 
-    if (fact->addresses != NULL)
+    if (fact->addresses != nullptr)
         return list_addresses(fact->addresses, fact->address_count);
     if (vip < 0)
         return json_array();
@@ -235,9 +235,9 @@ static void set_priority(json_t *object, const char *text, const struct bulletin
 {
     struct conf_url url;
     const char *chosen =
-        conf_url_parse(text, &url) == NULL ? find_parameter(&url, "priority") : NULL;
+        conf_url_parse(text, &url) == nullptr ? find_parameter(&url, "priority") : nullptr;
 
-    if (chosen != NULL && isdigit((unsigned char)chosen[0]))
+    if (chosen != nullptr && isdigit((unsigned char)chosen[0]))
         (void)json_object_set_new(object, "priority", json_integer(number_leading(chosen, 10)));
     else if (strcmp(bulletin->first.event, "down") == 0)
         (void)json_object_set_new(object, "priority", json_integer(GOTIFY_OUTAGE_PRIORITY));

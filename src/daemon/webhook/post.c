@@ -10,8 +10,8 @@
 
 bool post_open(struct post *post)
 {
-    post->multi = curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK ? curl_multi_init() : NULL;
-    return post->multi != NULL;
+    post->multi = curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK ? curl_multi_init() : nullptr;
+    return post->multi != nullptr;
 }
 
 void post_close(struct post *post)
@@ -24,19 +24,19 @@ bool post_has_connected(const struct post *post)
 {
     long sent = 0;
 
-    return post->easy != NULL &&
+    return post->easy != nullptr &&
            curl_easy_getinfo(post->easy, CURLINFO_REQUEST_SIZE, &sent) == CURLE_OK && sent > 0;
 }
 
 void post_cancel(struct post *post)
 {
-    if (post->easy == NULL)
+    if (post->easy == nullptr)
         return;
     (void)curl_multi_remove_handle(post->multi, post->easy);
     curl_easy_cleanup(post->easy);
     curl_slist_free_all(post->headers);
-    post->easy = NULL;
-    post->headers = NULL;
+    post->easy = nullptr;
+    post->headers = nullptr;
 }
 
 /* A full buffer ends the transfer, whose status is known by then. */
@@ -82,10 +82,10 @@ static bool set_proxy(CURL *easy, const char *proxy)
 
 static bool prepare(struct post *post, const char *url, const struct payload *payload)
 {
-    for (const char *const *header = payload->headers; *header != NULL; header++) {
+    for (const char *const *header = payload->headers; *header != nullptr; header++) {
         struct curl_slist *longer = curl_slist_append(post->headers, *header);
 
-        if (longer == NULL)
+        if (longer == nullptr)
             return false;
         post->headers = longer;
     }
@@ -100,7 +100,7 @@ bool post_start(struct post *post, const char *url, const char *proxy,
 {
     *post = (struct post){
         .multi = post->multi, .easy = curl_easy_init(), .has_proxy = proxy[0] != '\0'};
-    if (post->easy != NULL && payload->body != NULL && set_proxy(post->easy, proxy) &&
+    if (post->easy != nullptr && payload->body != nullptr && set_proxy(post->easy, proxy) &&
         prepare(post, url, payload))
         return true;
     post_cancel(post);
@@ -115,7 +115,7 @@ void post_wait(struct post *post, const int fds[static 2], int timeout_ms)
     for (unsigned i = 0; i < 2; i++)
         if (fds[i] >= 0)
             inputs[count++] = (struct curl_waitfd){.fd = fds[i], .events = CURL_WAIT_POLLIN};
-    (void)curl_multi_poll(post->multi, inputs, count, timeout_ms, NULL);
+    (void)curl_multi_poll(post->multi, inputs, count, timeout_ms, nullptr);
 }
 
 /* Says why there is no HTTP reply. libcurl's detailed text is not shown, as it may quote a URL. */
@@ -164,13 +164,13 @@ const struct reply *post_step(struct post *post)
 {
     int count;
 
-    if (post->easy == NULL)
-        return NULL;
+    if (post->easy == nullptr)
+        return nullptr;
     (void)curl_multi_perform(post->multi, &count);
     const CURLMsg *message = curl_multi_info_read(post->multi, &count);
 
-    if (message == NULL)
-        return NULL;
+    if (message == nullptr)
+        return nullptr;
     complete_reply(post, message->data.result);
     post_cancel(post);
     return &post->reply;

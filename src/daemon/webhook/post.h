@@ -9,7 +9,7 @@
 
 struct post {
     CURLM *multi;
-    CURL *easy; /* the request in progress, or NULL */
+    CURL *easy; /* the request in progress, or nullptr */
     struct curl_slist *headers;
     bool has_proxy;
     char error[CURL_ERROR_SIZE]; /* may quote a URL */
@@ -30,5 +30,5 @@ void post_cancel(struct post *post);
 
 /* Waits for the request's sockets, or for input on `fds`, of which negative ones are ignored. */
 void post_wait(struct post *post, const int fds[static 2], int timeout_ms);
-/* Advances the request. Returns its reply once it has ended, and otherwise NULL. */
+/* Advances the request. Returns its reply once it has ended, and otherwise nullptr. */
 const struct reply *post_step(struct post *post);

@@ -54,7 +54,7 @@ static bool is_from_url(const char *word, size_t length, const char *url)
         const size_t own = word_length(url);
         const bool matches =
             own >= TELLING_LENGTH
-                ? memmem(word, length, url, own < PREFIX_LENGTH ? own : PREFIX_LENGTH) != NULL
+                ? memmem(word, length, url, own < PREFIX_LENGTH ? own : PREFIX_LENGTH) != nullptr
                 : own == length && memcmp(word, url, length) == 0;
 
         if (matches && !is_common_word(url, own))
@@ -69,8 +69,8 @@ void reply_describe(const struct reply *reply, const char *url, const char *prox
 {
     char line[IPC_REPLY_MAX] = "";
     bool fits = buffer_append(line, sizeof line, "%s%s%s", reply->outcome,
-                              reply->remedy != NULL ? "; " : "",
-                              reply->remedy != NULL ? reply->remedy : "");
+                              reply->remedy != nullptr ? "; " : "",
+                              reply->remedy != nullptr ? reply->remedy : "");
     const char *gap = ": ";
     const char *at = reply->body + strspn(reply->body, " \t\r\n");
 
@@ -90,5 +90,5 @@ void reply_describe(const struct reply *reply, const char *url, const char *prox
 
 bool reply_is_from_ntfy(const struct reply *reply)
 {
-    return strstr(reply->body, "\"event\":\"message\",\"topic\":") != NULL;
+    return strstr(reply->body, "\"event\":\"message\",\"topic\":") != nullptr;
 }

@@ -5,17 +5,17 @@
 
 const char *reporter_other_than(const char *except, const struct ipc_situation *now)
 {
-    const char *first = strcmp(now->self, except) != 0 ? now->self : NULL;
+    const char *first = strcmp(now->self, except) != 0 ? now->self : nullptr;
 
     for (unsigned i = 0; i < now->count; i++) {
         const struct ipc_subject *node = &now->subjects[i];
 
         if (node->kind == SUBJECT_NODE && node->condition == CONDITION_FINE &&
             node->lacks_webhook == 0 && strcmp(node->name, except) != 0 &&
-            (first == NULL || strcmp(node->name, first) < 0))
+            (first == nullptr || strcmp(node->name, first) < 0))
             first = node->name;
     }
-    return first != NULL ? first : now->self;
+    return first != nullptr ? first : now->self;
 }
 
 bool reporter_is_absent(const char *node, const struct ipc_situation *now)
@@ -30,17 +30,17 @@ bool reporter_is_absent(const char *node, const struct ipc_situation *now)
 /* A holder also reports the lost protection, so one message can cover that and the lost node. */
 static const char *reporter_of_nodes(const struct ipc_situation *now)
 {
-    const struct ipc_subject *first = NULL;
+    const struct ipc_subject *first = nullptr;
 
     for (unsigned i = 0; i < now->count; i++) {
         const struct ipc_subject *vip = &now->subjects[i];
 
         if (vip->kind == SUBJECT_VIP && vip->holder[0] != '\0' && vip->is_unreachable == 0 &&
             !reporter_is_absent(vip->holder, now) &&
-            (first == NULL || strcmp(vip->name, first->name) < 0))
+            (first == nullptr || strcmp(vip->name, first->name) < 0))
             first = vip;
     }
-    return first != NULL ? first->holder : reporter_other_than("", now);
+    return first != nullptr ? first->holder : reporter_other_than("", now);
 }
 
 /* Some outages are known only to the holder, or to the node that has just given the VIP up. */

@@ -220,7 +220,7 @@ static bool has_recovered_alone(const struct topic *topic, const struct ipc_situ
     const struct ipc_subject *contact = ipc_find_subject(now, SUBJECT_CONTACT, now->self);
 
     return topic->reported == CONDITION_DOWN && topic->seen == CONDITION_UNKNOWN &&
-           strcmp(topic->subject.holder, now->self) == 0 && contact != NULL &&
+           strcmp(topic->subject.holder, now->self) == 0 && contact != nullptr &&
            contact->condition == CONDITION_IMPAIRED;
 }
 

@@ -141,7 +141,7 @@ static void on_reply(struct webhook *webhook, const struct reply *reply)
         log_info("webhook: delivered: %s", sent->text);
     else if (strcmp(reply->outcome, webhook->reply.outcome) != 0)
         log_warning("webhook: cannot deliver a message: %s; %s", reply->outcome,
-                    reply->remedy != NULL ? reply->remedy : "retrying");
+                    reply->remedy != nullptr ? reply->remedy : "retrying");
     webhook->reply = *reply;
     webhook->is_ntfy |= reply_is_from_ntfy(reply);
     webhook->was_reached = reply->was_reached;
@@ -157,7 +157,7 @@ static void on_reply(struct webhook *webhook, const struct reply *reply)
 
 static void deliver(struct webhook *webhook)
 {
-    if (webhook->post.easy == NULL && clock_now_ns() >= spool_due_ns(&webhook->spool)) {
+    if (webhook->post.easy == nullptr && clock_now_ns() >= spool_due_ns(&webhook->spool)) {
         bulletin_update(&webhook->spool.entries[0].bulletin, &webhook->situation);
         const struct payload payload =
             payload_make(webhook->url, &webhook->setup.conf, &webhook->spool.entries[0].bulletin);
@@ -168,7 +168,7 @@ static void deliver(struct webhook *webhook)
     }
     const struct reply *reply = post_step(&webhook->post);
 
-    if (reply != NULL)
+    if (reply != nullptr)
         on_reply(webhook, reply);
 }
 
@@ -321,7 +321,7 @@ static int wait_ms(const struct webhook *webhook)
     const uint64_t now_ns = clock_now_ns();
     uint64_t wake_ns = span_min(webhook->exit_ns, now_ns + IPC_ALIVE_SLEEP_MS * NS_PER_MS);
 
-    if (webhook->post.easy == NULL)
+    if (webhook->post.easy == nullptr)
         wake_ns = span_min(wake_ns, spool_due_ns(&webhook->spool));
     return wake_ns > now_ns ? (int)((wake_ns - now_ns) / NS_PER_MS) + 1 : 0;
 }
@@ -352,7 +352,7 @@ int webhook_run(void)
     /* Test this before libcurl opens a descriptor, which might get that number. */
     const bool has_ledger = fcntl(IPC_WEBHOOK_FD_LEDGER, F_GETFD) >= 0;
     struct webhook *webhook = calloc(1, sizeof *webhook);
-    int error = webhook == NULL ? -ENOMEM : ipc_setup_read(IPC_WEBHOOK_FD_CONF, &webhook->setup);
+    int error = webhook == nullptr ? -ENOMEM : ipc_setup_read(IPC_WEBHOOK_FD_CONF, &webhook->setup);
 
     (void)close(IPC_WEBHOOK_FD_CONF);
     if (error == 0 && !post_open(&webhook->post))

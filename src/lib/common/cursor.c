@@ -51,7 +51,7 @@ static inline bool has_bytes(struct cursor *cursor, uint64_t length)
 const uint8_t *cursor_consume(struct cursor *cursor, uint64_t length)
 {
     if (!has_bytes(cursor, length))
-        return NULL;
+        return nullptr;
     cursor->at += length;
     return cursor->at - length;
 }
@@ -123,7 +123,7 @@ const uint8_t *cursor_bytes(struct cursor *cursor, struct cursor_range range, si
     const uint64_t length = read_number(cursor, CURSOR_BYTES, range);
     const uint8_t *bytes = cursor_consume(cursor, length);
 
-    if (bytes != NULL)
+    if (bytes != nullptr)
         *ret_length = (size_t)length;
     return bytes;
 }

@@ -14,7 +14,7 @@ uint32_t name_id(const char *name)
 {
     uint8_t hash[32];
 
-    (void)crypto_generichash(hash, sizeof(hash), (const uint8_t *)name, strlen(name), NULL, 0);
+    (void)crypto_generichash(hash, sizeof(hash), (const uint8_t *)name, strlen(name), nullptr, 0);
     const uint32_t id = bytes_get32(hash);
     return id != 0 ? id : 1;
 }

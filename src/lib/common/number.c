@@ -50,5 +50,5 @@ bool number_next(const char **text, unsigned base, uint64_t *ret)
 
 int64_t number_leading(const char *text, unsigned base)
 {
-    return strtoll(text, NULL, (int)base);
+    return strtoll(text, nullptr, (int)base);
 }

@@ -73,8 +73,8 @@
 static int fail_open(const struct conf_place *place, int reason)
 {
     char ignored[400];
-    const char *keepalived = reason == ENOENT ? conf_keepalived_file() : NULL;
-    if (keepalived != NULL && strcmp(place->file, CONF_FILE_DEFAULT) == 0)
+    const char *keepalived = reason == ENOENT ? conf_keepalived_file() : nullptr;
+    if (keepalived != nullptr && strcmp(place->file, CONF_FILE_DEFAULT) == 0)
         return conf_fail(place,
                          "no such file, but there is a keepalived configuration in %.80s; convert "
                          "it with 'vipgossip import %.80s >vipgossip.conf' and put the result here",
@@ -118,7 +118,7 @@ static int parse_bytes(struct conf_draft *draft, const struct conf_place *place,
     length -= utf8_bom_length(bytes);
     bytes += utf8_bom_length(bytes);
     /* With bare CR line endings, the first comment would extend to the end of the file. */
-    if (memchr(bytes, '\n', length) == NULL)
+    if (memchr(bytes, '\n', length) == nullptr)
         for (size_t i = 0; i < length; i++)
             bytes[i] = bytes[i] == '\r' ? '\n' : bytes[i];
     return conf_file_parse(draft, bytes, length);
@@ -128,7 +128,7 @@ static int read_descriptor(struct conf_draft *draft, const struct conf_place *pl
 {
     const size_t size = FILE_BYTES_MAX + 2; /* one byte beyond the limit, and a NUL */
     char *bytes = malloc(size);
-    if (bytes == NULL)
+    if (bytes == nullptr)
         return conf_fail(place, "out of memory");
     const ssize_t length = textfile_read_fd(fd, bytes, size);
     const int result = length < 0 ? conf_fail(place, "cannot be read: %s", strerror((int)-length))
@@ -149,7 +149,7 @@ static void note_file(const char *path, struct conf *ret)
     struct stat status;
 
     if (stat(path, &status) < 0 || !S_ISREG(status.st_mode) ||
-        (path[0] != '/' && getcwd(directory, sizeof(directory)) == NULL))
+        (path[0] != '/' && getcwd(directory, sizeof(directory)) == nullptr))
         return;
     if (snprintf(ret->file, sizeof(ret->file), "%s%s%s", directory, path[0] != '/' ? "/" : "",
                  path) > CONF_PATH_MAX)
@@ -172,7 +172,7 @@ static void note_secret_files(struct conf *conf)
 
 static int read_file(struct conf_draft *draft)
 {
-    const struct conf_place place = {draft->file, 0, NULL, draft->error};
+    const struct conf_place place = {draft->file, 0, nullptr, draft->error};
     note_file(draft->file, &draft->conf);
     /* Without O_NONBLOCK, open() would block on a pipe that has no writer. */
     const int fd = open(draft->file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
@@ -200,13 +200,13 @@ static int set_self_name(struct conf_target *target, const struct conf_place *pl
                          : conf_fail_node(place, conf, name);
 }
 
-/* Sets self_name from -n (`name`, may be NULL) or VIPGOSSIP_NODE. */
+/* Sets self_name from -n (`name`, may be nullptr) or VIPGOSSIP_NODE. */
 static int find_self_name(struct conf_draft *draft, const char *name)
 {
     const struct conf_place place = {draft->file, 0, "-n", draft->error};
     struct conf_target target = {.draft = draft};
-    return name != NULL ? set_self_name(&target, &place, name)
-                        : conf_variable_apply("VIPGOSSIP_NODE", set_self_name, &target);
+    return name != nullptr ? set_self_name(&target, &place, name)
+                           : conf_variable_apply("VIPGOSSIP_NODE", set_self_name, &target);
 }
 
 static int read_with(int (*reader)(struct conf_draft *draft), struct conf_draft *draft,
@@ -234,7 +234,7 @@ int conf_read_file(const char *path, const char *self_name, struct conf *ret,
 int conf_read_environment(const char *self_name, struct conf *ret, struct conf_error *error)
 {
     struct conf_draft draft;
-    conf_draft_init(&draft, NULL, error);
+    conf_draft_init(&draft, nullptr, error);
     int result = read_with(conf_environment_read, &draft, self_name, ret);
     explicit_bzero(&draft, sizeof(draft)); /* contains VIPGOSSIP_KEY */
     return result;

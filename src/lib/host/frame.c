@@ -193,10 +193,10 @@ static void build_solicitation(const struct frame_request *request, struct frame
     /* The solicited-node group ends in the address's last three bytes [RFC 4291 2.7.1]. */
     const uint8_t group[16] = {0xff, 0x02, [11] = 0x01, 0xff, target[13], target[14], target[15]};
 
-    if (request->sender == NULL) {
+    if (request->sender == nullptr) {
         ip_start(ret, request->mac, group);
     } else {
-        const uint8_t *usual = request->to != NULL ? target : group;
+        const uint8_t *usual = request->to != nullptr ? target : group;
 
         ip_start(ret, request->mac, request->is_for_all_nodes ? all_nodes : usual);
         memcpy(ret->bytes + AT_IP_SOURCE, request->sender->bytes, 16);
@@ -211,12 +211,12 @@ void frame_request(const struct frame_request *request, struct frame *ret)
 {
     if (request->target->family == AF_INET) {
         arp_start(ret, request->mac, request->target->bytes, ARP_REQUEST);
-        if (request->sender != NULL)
+        if (request->sender != nullptr)
             memcpy(ret->bytes + AT_ARP_SENDER, request->sender->bytes, 4);
     } else {
         build_solicitation(request, ret);
     }
-    if (request->to != NULL)
+    if (request->to != nullptr)
         frame_set_destination(ret, request->to);
 }
 

@@ -29,7 +29,7 @@ const struct kernel_link *host_find_link(const struct host *host, unsigned ifind
     for (size_t i = 0; i < host->link_count; i++)
         if (host->links[i].ifindex == ifindex)
             return &host->links[i];
-    return NULL;
+    return nullptr;
 }
 
 unsigned host_link_of(const struct host *host, const struct conf_address *address)
@@ -102,7 +102,7 @@ unsigned host_link_of_vip(const struct host *host, const struct conf *conf,
                                     host->route_count);
     const struct kernel_link *named = host_find_link_named(host, vip->interface);
 
-    return named != NULL ? named->ifindex : 0;
+    return named != nullptr ? named->ifindex : 0;
 }
 
 /* Stores `item` after the `*count` items of `list`, doubling a full list. Returns the list. */
@@ -111,8 +111,8 @@ static void *append(struct reading *reading, void *list, size_t *count, struct i
     const bool is_full = (*count & (*count - 1)) == 0;
     char *ret = is_full ? reallocarray(list, *count == 0 ? 1 : 2 * *count, item.iov_len) : list;
 
-    reading->is_out_of_memory |= ret == NULL;
-    if (ret == NULL)
+    reading->is_out_of_memory |= ret == nullptr;
+    if (ret == nullptr)
         return list;
     memcpy(ret + (*count)++ * item.iov_len, item.iov_base, item.iov_len);
     return ret;

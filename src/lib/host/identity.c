@@ -68,12 +68,12 @@ static int find_node(struct conf *conf, const struct own_view *view, const struc
     struct conf_node *self = &conf->nodes[index];
     if (!self->joined)
         return 0;
-    if (former != NULL) {
+    if (former != nullptr) {
         memcpy(self->addresses, former->addresses, sizeof(self->addresses));
         self->address_count = former->address_count;
         self->unicast_only_count = former->unicast_only_count;
     }
-    if (former != NULL && count_local(host, former) == former->address_count)
+    if (former != nullptr && count_local(host, former) == former->address_count)
         return 0;
     return own_addresses_choose(view, self) ? 0 : IDENTITY_INCOMPLETE;
 }
@@ -105,5 +105,5 @@ int identity_find(struct conf *conf, const struct conf_node *former, struct conf
 
 int identity_update(struct conf *conf, struct own_seeds seeds, struct conf_error *error)
 {
-    return find_identity(conf, NULL, seeds, error);
+    return find_identity(conf, nullptr, seeds, error);
 }

@@ -32,10 +32,10 @@ const char *installed_find_unit(const char *root)
     for (size_t i = 0; i < ARRAY_SIZE(places); i++)
         if (exists(root, places[i]))
             return places[i];
-    return NULL;
+    return nullptr;
 }
 
 bool installed_lacks_units(const char *root)
 {
-    return !installed_has_systemd(root) || installed_find_unit(root) == NULL;
+    return !installed_has_systemd(root) || installed_find_unit(root) == nullptr;
 }

@@ -13,29 +13,29 @@ static unsigned find_own_link(const struct conf *conf, const struct host *host,
     return vip->interface[0] == '\0' && routed != 0 ? routed : host_link_of_vip(host, conf, vip);
 }
 
-/* Returns the VIP of which `found` is a leftover, or NULL. */
+/* Returns the VIP of which `found` is a leftover, or nullptr. */
 static const struct conf_vip *find_vip(const struct conf *conf, const struct host *host,
                                        const struct kernel_address *found)
 {
     const struct kernel_link *link = host_find_link(host, found->ifindex);
 
-    if (link == NULL || found->valid_s != UINT32_MAX || found->mark == KERNEL_MARK)
-        return NULL;
+    if (link == nullptr || found->valid_s != UINT32_MAX || found->mark == KERNEL_MARK)
+        return nullptr;
     const struct conf_vip *vip = conf_find_vip(conf, &found->address, link->name);
 
-    if (vip == NULL || vip->pool != 0)
-        return NULL;
-    return find_own_link(conf, host, vip, &found->address) == link->ifindex ? vip : NULL;
+    if (vip == nullptr || vip->pool != 0)
+        return nullptr;
+    return find_own_link(conf, host, vip, &found->address) == link->ifindex ? vip : nullptr;
 }
 
 bool leftover_matches(const struct conf *conf, const struct host *host,
                       const struct kernel_address *found)
 {
-    return find_vip(conf, host, found) != NULL;
+    return find_vip(conf, host, found) != nullptr;
 }
 
 /* Returns true if an address that is not a VIP can stand in for `found` on its interface. A
- * link-local address cannot stand in for a global one. Unless `target` is NULL, the address must
+ * link-local address cannot stand in for a global one. Unless `target` is nullptr, the address must
  * also have `target` in its network. */
 static bool has_substitute(const struct conf *conf, const struct host *host,
                            const struct kernel_address *found, const struct conf_address *target)
@@ -46,7 +46,8 @@ static bool has_substitute(const struct conf *conf, const struct host *host,
         if (other->ifindex == found->ifindex && other->address.family == found->address.family &&
             other->scope <= found->scope && other->mark != KERNEL_MARK &&
             !conf_has_vip_address(conf, &other->address) &&
-            (target == NULL || conf_same_network(&other->address, target, other->address.prefix)))
+            (target == nullptr ||
+             conf_same_network(&other->address, target, other->address.prefix)))
             return true;
     }
     return false;
@@ -103,9 +104,9 @@ const char *leftover_why_needed(const struct conf *conf, const struct host *host
 {
     const struct conf_vip *vip = find_vip(conf, host, found);
 
-    if (vip == NULL)
-        return NULL;
-    if (!has_substitute(conf, host, found, NULL))
+    if (vip == nullptr)
+        return nullptr;
+    if (!has_substitute(conf, host, found, nullptr))
         return "the interface has no other address of that family";
     if (takes_others_along(conf, host, found))
         return "it is the primary address of its network, and other addresses would go with it";
@@ -121,5 +122,5 @@ const char *leftover_why_needed(const struct conf *conf, const struct host *host
     if (provides_route(conf, host, found, &found->address) &&
         !looks_like_keepalived(conf, vip, found))
         return "it is the only address in its network, and keepalived would add it differently";
-    return NULL;
+    return nullptr;
 }

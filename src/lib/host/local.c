@@ -21,11 +21,11 @@ static bool route_is_better(const struct local_route *route, const struct local_
 const struct local_route *local_find_route(const struct conf_address *address,
                                            const struct local_route *routes, size_t count)
 {
-    const struct local_route *best = NULL;
+    const struct local_route *best = nullptr;
 
     for (size_t i = 0; i < count; i++)
         if (local_network_contains(&routes[i].network, address) &&
-            (best == NULL || route_is_better(&routes[i], best)))
+            (best == nullptr || route_is_better(&routes[i], best)))
             best = &routes[i];
     return best;
 }
@@ -35,7 +35,7 @@ unsigned local_find_interface(const struct conf_address *address, const struct l
 {
     const struct local_route *best = local_find_route(address, routes, count);
 
-    return best == NULL ? 0 : best->ifindex;
+    return best == nullptr ? 0 : best->ifindex;
 }
 
 void local_list_nodes(const struct conf *conf, char *text, size_t size)

@@ -127,7 +127,7 @@ static void find_by_route(const struct conf *conf, const struct conf_vip *vip,
     const struct conf_address *address = &conf->addresses[vip->address_first];
     const unsigned ifindex = local_find_interface(address, host->routes, host->route_count);
 
-    if (ifindex == 0 || if_indextoname(ifindex, name) == NULL)
+    if (ifindex == 0 || if_indextoname(ifindex, name) == nullptr)
         name[0] = '\0';
 }
 
@@ -137,7 +137,7 @@ static void find_by_name(const struct conf_vip *vip, char name[static IF_NAMESIZ
 {
     const unsigned ifindex = if_nametoindex(vip->interface);
 
-    if (ifindex == 0 || if_indextoname(ifindex, name) == NULL)
+    if (ifindex == 0 || if_indextoname(ifindex, name) == nullptr)
         memcpy(name, vip->interface, sizeof(vip->interface));
     else if (strcmp(name, vip->interface) != 0)
         log_info("vip %s: %s is an alternative name of %s", vip->name, vip->interface, name);
@@ -152,7 +152,7 @@ static void warn_of_non_host_address(const struct conf *conf, const struct conf_
         const struct local_route *route =
             local_find_route(address, host->routes, host->route_count);
 
-        if (route != NULL && conf_address_is_non_host(address, route->network.prefix))
+        if (route != nullptr && conf_address_is_non_host(address, route->network.prefix))
             log_warning("vip %s: %s is the network or broadcast address of %s, so clients cannot "
                         "reach it; give the VIP a host address",
                         vip->name, CONF_ADDRESS_STRING(address),
@@ -218,7 +218,7 @@ static bool fits_interface(const struct conf_address *address, const struct host
 static void check_interface(const struct conf *conf, struct conf_vip *vip, const struct host *host)
 {
     const struct kernel_link *link = host_find_link_named(host, vip->interface);
-    bool is_good = link != NULL;
+    bool is_good = link != nullptr;
 
     for (unsigned i = 0; i < vip->address_count && is_good; i++)
         is_good = fits_interface(&conf->addresses[vip->address_first + i], host, link->ifindex);
@@ -226,7 +226,7 @@ static void check_interface(const struct conf *conf, struct conf_vip *vip, const
         return;
     log_warning("KEEPALIVED_INTERFACE: %s is %s; using the interface that has the route to the VIP",
                 vip->interface,
-                link == NULL ? "not an interface of this host" : "not on the VIP's network");
+                link == nullptr ? "not an interface of this host" : "not on the VIP's network");
     memset(vip->interface, 0, sizeof(vip->interface));
 }
 

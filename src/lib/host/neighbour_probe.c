@@ -14,8 +14,8 @@ void neighbour_probe_aim(struct neighbour_probe *probe, const struct conf_addres
 {
     if (conf_address_equal(&probe->address, address))
         return;
-    *probe = (struct neighbour_probe){.address = *address, .has_mac = mac != NULL};
-    if (mac != NULL)
+    *probe = (struct neighbour_probe){.address = *address, .has_mac = mac != nullptr};
+    if (mac != nullptr)
         memcpy(probe->mac, mac, FRAME_MAC_BYTES);
 }
 
@@ -31,7 +31,7 @@ const uint8_t *neighbour_probe_next(struct neighbour_probe *probe)
     probe->was_broadcast = false;
     if (!probe->has_mac || probe->misses % BROADCAST_EVERY == 0)
         neighbour_probe_note_broadcast(probe);
-    return probe->was_broadcast ? NULL : probe->mac;
+    return probe->was_broadcast ? nullptr : probe->mac;
 }
 
 static bool answers_unicast(const struct neighbour_probe *probe)
@@ -45,7 +45,7 @@ const uint8_t *neighbour_probe_next_cautiously(struct neighbour_probe *probe)
     if (probe->has_mac && probe->misses == 0)
         return neighbour_probe_next(probe);
     neighbour_probe_note_broadcast(probe);
-    return NULL;
+    return nullptr;
 }
 
 const uint8_t *neighbour_probe_confirm(struct neighbour_probe *probe, uint64_t now_ns)

@@ -28,7 +28,7 @@
 static int open_socket(int protocol, struct nl_sock **ret)
 {
     *ret = nl_socket_alloc();
-    if (*ret == NULL)
+    if (*ret == nullptr)
         return -ENOMEM;
     errno = 0;
     if (nl_connect(*ret, protocol) < 0)
@@ -71,16 +71,16 @@ static void mark_broken(struct nl_msg *request)
 
 static bool is_broken(struct nl_msg *request)
 {
-    return request == NULL || nlmsg_hdr(request)->nlmsg_type == NLMSG_NOOP;
+    return request == nullptr || nlmsg_hdr(request)->nlmsg_type == NLMSG_NOOP;
 }
 
 struct nl_msg *netlink_request(int type, int flags, const void *header, size_t length)
 {
     struct nl_msg *request = nlmsg_alloc_size(REQUEST_BYTES);
 
-    if (request == NULL)
-        return NULL;
-    if (nlmsg_put(request, 0, 0, type, (int)length, NLM_F_REQUEST | flags) == NULL)
+    if (request == nullptr)
+        return nullptr;
+    if (nlmsg_put(request, 0, 0, type, (int)length, NLM_F_REQUEST | flags) == nullptr)
         mark_broken(request);
     else
         memcpy(nlmsg_data(nlmsg_hdr(request)), header, length);
@@ -116,7 +116,8 @@ void netlink_put_nested_string(struct nl_msg *request, int outer, int type, cons
     if (is_broken(request))
         return;
     struct nlattr *nest = nla_nest_start(request, outer);
-    if (nest == NULL || nla_put_string(request, type, value) < 0 || nla_nest_end(request, nest) < 0)
+    if (nest == nullptr || nla_put_string(request, type, value) < 0 ||
+        nla_nest_end(request, nest) < 0)
         mark_broken(request);
 }
 
@@ -143,13 +144,13 @@ static bool handle_reply(struct replies *replies, struct nlmsghdr *message)
         return false; /* a stale reply to an earlier request */
     replies->interrupted |= (message->nlmsg_flags & NLM_F_DUMP_INTR) != 0;
     if (message->nlmsg_type != NLMSG_ERROR && message->nlmsg_type != NLMSG_DONE) {
-        if (replies->visitor.visit != NULL)
+        if (replies->visitor.visit != nullptr)
             replies->visitor.visit(replies->visitor.arg, message);
         return false;
     }
     if (nlmsg_datalen(message) >= (int)sizeof(error))
         memcpy(&error, nlmsg_data(message), sizeof(error));
-    if (error < 0 && replies->errors != NULL)
+    if (error < 0 && replies->errors != nullptr)
         replies->errors[index] = error;
     if (error < 0 && replies->first_error == 0)
         replies->first_error = error;
@@ -200,7 +201,7 @@ int netlink_query(struct netlink *netlink, struct nl_msg *request, struct netlin
     int result = is_broken(request) ? -ENOMEM : query_once(netlink, nlmsg_hdr(request), visitor);
 
     for (unsigned tries = 1; result == -EINTR && tries < netlink->dump_tries; tries++) {
-        if (visitor.restart != NULL)
+        if (visitor.restart != nullptr)
             visitor.restart(visitor.arg);
         result = query_once(netlink, nlmsg_hdr(request), visitor);
     }
@@ -276,7 +277,7 @@ static void number_requests(struct netlink *netlink, struct netlink_batch *batch
             last = request;
             replies->last = replies->count;
         }
-        if (replies->errors != NULL)
+        if (replies->errors != nullptr)
             replies->errors[replies->count] = 0;
         replies->count++;
     }
@@ -294,7 +295,7 @@ int netlink_batch_run(struct netlink *netlink, struct netlink_batch *batch, int 
     number_requests(netlink, batch, &replies);
     if (result == 0)
         result = exchange(netlink->requests, batch->bytes, batch->length, &replies);
-    for (uint32_t i = 0; result < 0 && ret_errors != NULL && i < replies.count; i++)
+    for (uint32_t i = 0; result < 0 && ret_errors != nullptr && i < replies.count; i++)
         ret_errors[i] = result;
     return result < 0 ? result : replies.first_error;
 }
@@ -303,24 +304,24 @@ int netlink_batch_run(struct netlink *netlink, struct netlink_batch *batch, int 
 
 struct netlink_attributes netlink_parse(struct nlmsghdr *message, size_t length)
 {
-    struct netlink_attributes all = {{NULL}};
+    struct netlink_attributes all = {{nullptr}};
 
-    (void)nlmsg_parse(message, (int)length, all.by_type, NETLINK_ATTRIBUTES - 1, NULL);
+    (void)nlmsg_parse(message, (int)length, all.by_type, NETLINK_ATTRIBUTES - 1, nullptr);
     return all;
 }
 
 struct netlink_attributes netlink_parse_nested(struct nlattr *outer)
 {
-    struct netlink_attributes all = {{NULL}};
+    struct netlink_attributes all = {{nullptr}};
 
-    if (outer != NULL)
-        (void)nla_parse_nested(all.by_type, NETLINK_ATTRIBUTES - 1, outer, NULL);
+    if (outer != nullptr)
+        (void)nla_parse_nested(all.by_type, NETLINK_ATTRIBUTES - 1, outer, nullptr);
     return all;
 }
 
 bool netlink_get(const struct nlattr *attribute, void *ret, size_t length)
 {
-    if (attribute == NULL || nla_len(attribute) != (int)length)
+    if (attribute == nullptr || nla_len(attribute) != (int)length)
         return false;
     memcpy(ret, nla_data(attribute), length);
     return true;

@@ -114,7 +114,7 @@ static bool add_on_named_links(struct choice *choice)
         const struct kernel_link *link = host_find_link_named(
             choice->view->host, conf_word(conf, &conf->heartbeat_interfaces, i));
 
-        if (link != NULL && !has_chosen_on(choice, link->ifindex, AF_UNSPEC))
+        if (link != nullptr && !has_chosen_on(choice, link->ifindex, AF_UNSPEC))
             is_complete &=
                 add_best(choice, link->ifindex, &(struct conf_address){.family = AF_INET}) != 0;
     }
@@ -179,7 +179,7 @@ static void add_path_to(struct choice *choice, const struct conf_address *peer, 
         conf_has_vip_address(choice->view->conf, &source))
         return;
     if (by_default || ifindex != default_ifindex ||
-        local_find_route(peer, host->routes, host->route_count) != NULL)
+        local_find_route(peer, host->routes, host->route_count) != nullptr)
         (void)add_best(choice, ifindex, &source);
 }
 

@@ -154,18 +154,18 @@ static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
         memcpy(code + HEAD_CODE_LENGTH, target_code, sizeof(target_code));
         program.len += TARGET_CODE_LENGTH;
     }
-    for (unsigned i = 0; wanted != NULL && i < wanted->count; i++) {
+    for (unsigned i = 0; wanted != nullptr && i < wanted->count; i++) {
         const struct sock_filter compare =
             BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, wanted->words[i], 0, 1);
 
         code[program.len++] = compare;
         code[program.len++] = accept;
     }
-    if (wanted != NULL && family == AF_INET && !by_target) {
+    if (wanted != nullptr && family == AF_INET && !by_target) {
         memcpy(code + program.len, link_code, sizeof(link_code));
         program.len += LINK_CODE_LENGTH;
     } else {
-        code[program.len++] = wanted == NULL ? accept : refuse;
+        code[program.len++] = wanted == nullptr ? accept : refuse;
     }
     return packet_open_filtered(SOCK_RAW, family == AF_INET ? ETH_P_ARP : ETH_P_IPV6, ifindex,
                                 program);

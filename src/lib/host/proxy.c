@@ -42,7 +42,7 @@ struct proxy_suspect *proxy_find_suspect(struct proxy_suspects *suspects, const 
         if (suspect->probed_ns != 0 && memcmp(suspect->mac, mac, FRAME_MAC_BYTES) == 0)
             return suspect;
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct proxy_suspect *find_oldest(struct proxy_suspects *suspects)
@@ -60,10 +60,10 @@ struct proxy_suspect *proxy_add_suspect(struct proxy_suspects *suspects, const u
 {
     struct proxy_suspect *suspect = proxy_find_suspect(suspects, mac);
 
-    if (suspect == NULL)
+    if (suspect == nullptr)
         suspect = find_oldest(suspects);
     if (suspect->probed_ns != 0 && now_ns - suspect->probed_ns < PROXY_RETEST_NS)
-        return NULL;
+        return nullptr;
     *suspect = (struct proxy_suspect){.probed_ns = now_ns};
     memcpy(suspect->mac, mac, FRAME_MAC_BYTES);
     return suspect;
@@ -72,7 +72,7 @@ struct proxy_suspect *proxy_add_suspect(struct proxy_suspects *suspects, const u
 void proxy_note_reply(struct proxy_suspects *suspects, const struct frame_binding *binding)
 {
     struct proxy_suspect *suspect = proxy_find_suspect(suspects, binding->mac);
-    const int sample = suspect != NULL ? proxy_find(&suspect->samples, &binding->address) : -1;
+    const int sample = suspect != nullptr ? proxy_find(&suspect->samples, &binding->address) : -1;
 
     if (sample >= 0)
         suspect->answered |= 1U << sample;
@@ -80,5 +80,5 @@ void proxy_note_reply(struct proxy_suspects *suspects, const struct frame_bindin
 
 bool proxy_is_proven(const struct proxy_suspect *suspect)
 {
-    return suspect != NULL && suspect->answered == (1U << PROXY_SUSPECT_SAMPLES) - 1;
+    return suspect != nullptr && suspect->answered == (1U << PROXY_SUSPECT_SAMPLES) - 1;
 }

@@ -72,7 +72,7 @@ struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item)
                         flags[item->verb], &header, sizeof(header));
 
     put_address(request, IFA_LOCAL, item->address);
-    put_address(request, IFA_ADDRESS, item->peer != NULL ? item->peer : item->address);
+    put_address(request, IFA_ADDRESS, item->peer != nullptr ? item->peer : item->address);
     if (item->verb == RTNETLINK_REMOVE)
         return request;
     netlink_put_u32(request, IFA_FLAGS,
@@ -147,7 +147,7 @@ static int get_link(struct netlink *netlink, unsigned ifindex, const char *name,
     struct nl_msg *request = netlink_request(RTM_GETLINK, 0, &header, sizeof(header));
 
     *ret = (struct kernel_link){0};
-    if (name != NULL)
+    if (name != nullptr)
         netlink_put_string(request, IFLA_IFNAME, name);
     const int result = netlink_query(netlink, request, NETLINK_VISITOR(visit_link, ret));
     return result == 0 && ret->ifindex == 0 ? -EIO : result;
@@ -155,7 +155,7 @@ static int get_link(struct netlink *netlink, unsigned ifindex, const char *name,
 
 int rtnetlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret)
 {
-    return get_link(netlink, ifindex, NULL, ret);
+    return get_link(netlink, ifindex, nullptr, ret);
 }
 
 int rtnetlink_get_link_named(struct netlink *netlink, const char *name, struct kernel_link *ret)
@@ -225,7 +225,7 @@ static void visit_path(void *arg, struct nlmsghdr *message)
         return;
     ret->type = header->rtm_type;
     ret->ifindex = netlink_get_u32(all.by_type[RTA_OIF]);
-    ret->has_gateway = all.by_type[RTA_GATEWAY] != NULL || all.by_type[RTA_VIA] != NULL;
+    ret->has_gateway = all.by_type[RTA_GATEWAY] != nullptr || all.by_type[RTA_VIA] != nullptr;
     (void)kernel_read_address(all.by_type[RTA_GATEWAY], header->rtm_family, &ret->gateway);
     (void)kernel_read_address(all.by_type[RTA_PREFSRC], header->rtm_family, &ret->source);
 }

@@ -45,10 +45,10 @@ static const struct conf_address *find_in_network(const struct sender *sender,
     for (unsigned i = 0; i < sender->ipv4_count; i++)
         if (conf_same_network(target, &sender->ipv4[i], sender->ipv4[i].prefix))
             return &sender->ipv4[i];
-    return NULL;
+    return nullptr;
 }
 
-/* Returns the address that a filter most likely allows, or NULL. The kernel lists self-assigned
+/* Returns the address that a filter most likely allows, or nullptr. The kernel lists self-assigned
  * addresses in 169.254.0.0/16 first, and a /32 may be another program's VIP. */
 static const struct conf_address *find_main(const struct sender *sender)
 {
@@ -58,22 +58,22 @@ static const struct conf_address *find_main(const struct sender *sender)
         if (own->prefix < 32 && !(own->bytes[0] == 169 && own->bytes[1] == 254))
             return own;
     }
-    return sender->ipv4_count > 0 ? &sender->ipv4[0] : NULL;
+    return sender->ipv4_count > 0 ? &sender->ipv4[0] : nullptr;
 }
 
 const struct conf_address *sender_choose(const struct sender *sender, enum sender_purpose purpose,
                                          const struct conf_address *target)
 {
     if (purpose == SENDER_ANONYMOUS)
-        return NULL;
+        return nullptr;
     if (target->family == AF_INET6)
-        return sender->ipv6.family != 0 ? &sender->ipv6 : NULL;
+        return sender->ipv6.family != 0 ? &sender->ipv6 : nullptr;
     const struct conf_address *near = find_in_network(sender, target);
 
     if (purpose == SENDER_PAST_FILTER || sender->port == SENDER_PORT_FILTERED)
-        return near != NULL ? near : find_main(sender);
+        return near != nullptr ? near : find_main(sender);
     /* With rp_filter or arp_ignore=2, a host ignores a request from another network. */
-    return purpose == SENDER_FOR_HOST ? near : NULL;
+    return purpose == SENDER_FOR_HOST ? near : nullptr;
 }
 
 unsigned sender_build(const struct sender *sender, struct sender_probe probe, struct frame *ret)
@@ -84,13 +84,13 @@ unsigned sender_build(const struct sender *sender, struct sender_probe probe, st
                                           .target = probe.target,
                                           .to = probe.to};
 
-    if (request.sender == NULL && probe.target->family == AF_INET6)
+    if (request.sender == nullptr && probe.target->family == AF_INET6)
         return 0; /* a router that is booting would lose its address [RFC 4862 5.4.3] */
     frame_request(&request, ret);
     return 1;
 }
 
-/* The sender addresses of one probe. NULL stands for the anonymous form. */
+/* The sender addresses of one probe. nullptr stands for the anonymous form. */
 struct forms {
     const struct conf_address *first;
     const struct conf_address *second; /* the same as `first` if one frame is enough */
@@ -103,7 +103,7 @@ static struct forms only(const struct conf_address *own)
 
 static struct sender_frames build_frames(struct frame_request request, struct forms forms)
 {
-    struct sender_frames ret = {.has_ordinary = forms.first != NULL || forms.second != NULL};
+    struct sender_frames ret = {.has_ordinary = forms.first != nullptr || forms.second != nullptr};
 
     request.sender = forms.first;
     frame_request(&request, &ret.frames[ret.count++]);
@@ -119,7 +119,7 @@ struct sender_frames sender_build_for_gateway(const struct sender *sender,
     const struct forms forms = {sender_choose(sender, SENDER_FOR_HOST, gateway),
                                 sender_choose(sender, SENDER_PAST_FILTER, gateway)};
 
-    if (forms.first == NULL && gateway->family == AF_INET6)
+    if (forms.first == nullptr && gateway->family == AF_INET6)
         return (struct sender_frames){0};
     return build_frames((struct frame_request){.mac = sender->mac, .target = gateway, .to = to},
                         forms);
@@ -150,7 +150,7 @@ static struct forms choose_ipv4_forms(const struct sender *sender,
             return only((probe->attempt % 2 == 0) == is_untested ? near : usual);
         return both;
     case SENDER_SILENT_HOLDER:
-        return probe->has_virtual_mac && near != NULL ? only(near) : both;
+        return probe->has_virtual_mac && near != nullptr ? only(near) : both;
     case SENDER_CONFIRMATION:
     case SENDER_SAMPLE:
         break;
@@ -183,7 +183,7 @@ static struct forms choose_ipv6_forms(const struct sender *sender,
     const struct conf_address *own = has_other ? &sender->ipv6 : derived;
 
     if (probe->is_held && !probe->follows_ordinary_reply && probe->occasion != SENDER_SAMPLE)
-        return only(NULL);
+        return only(nullptr);
     /* A cache would answer two broadcasts twice, and its second reply would seem a confirmation. */
     if (probe->occasion == SENDER_DUPLICATE_TEST || probe->occasion == SENDER_VERIFICATION)
         return only(probe->attempt % 2 == 0 ? own : derived);
@@ -199,7 +199,7 @@ struct sender_frames sender_build_for_vip(const struct sender *sender,
                                           .target = probe->target,
                                           .to = probe->to,
                                           .is_for_all_nodes = probe->occasion != SENDER_SAMPLE ||
-                                                              probe->to != NULL};
+                                                              probe->to != nullptr};
 
     return build_frames(request, probe->target->family == AF_INET
                                      ? choose_ipv4_forms(sender, probe)
@@ -214,7 +214,7 @@ void sender_build_link(const struct sender *sender, enum sender_purpose purpose,
     memcpy(target.bytes, link.target, sizeof(link.target));
     const struct conf_address *own = sender_choose(sender, purpose, &target);
 
-    if (own != NULL)
+    if (own != nullptr)
         memcpy(link.sender, own->bytes, sizeof(link.sender));
     memcpy(link.mac, sender->mac, sizeof(link.mac));
     frame_link(&link, ret);

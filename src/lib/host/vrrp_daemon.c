@@ -54,7 +54,7 @@ unsigned vrrp_daemon_count_sockets(FILE *table, uint8_t family)
     unsigned sockets = 0, markers = 0;
 
     format_marker(family, marker);
-    while (fgets(line, sizeof(line), table) != NULL) {
+    while (fgets(line, sizeof(line), table) != nullptr) {
         /* The column of the local port has the protocol. */
         if (sscanf(line, "%*s %32[0-9A-F]:%4s", address, protocol) != 2)
             continue;
@@ -76,7 +76,7 @@ static int has_socket(const char *root, uint8_t family)
     (void)snprintf(path, sizeof(path), "%s/proc/net/%s", root, family == AF_INET ? "raw" : "raw6");
     FILE *table = fopen(path, "re");
 
-    if (table == NULL) /* a kernel without IPv6 has no table for it */
+    if (table == nullptr) /* a kernel without IPv6 has no table for it */
         return family == AF_INET6 && errno == ENOENT ? 0 : -errno;
     const unsigned count = vrrp_daemon_count_sockets(table, family);
     const bool has_failed = ferror(table) != 0;

@@ -20,7 +20,7 @@ void ipc_alive_reset(int fd, unsigned next_s)
 {
     const struct itimerspec value = {.it_value = {.tv_sec = (time_t)next_s, .tv_nsec = SLACK_NS}};
 
-    (void)timerfd_settime(fd, 0, &value, NULL);
+    (void)timerfd_settime(fd, 0, &value, nullptr);
 }
 
 uint64_t ipc_alive_left_ns(int fd)

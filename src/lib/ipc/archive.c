@@ -16,7 +16,7 @@ static bool skip_value(struct cursor *cursor, bool is_key)
     const struct cursor_head head = cursor_next(cursor);
 
     if (head.kind == CURSOR_STRING)
-        return head.width <= 2 && cursor_consume(cursor, head.number) != NULL;
+        return head.width <= 2 && cursor_consume(cursor, head.number) != nullptr;
     return !is_key && (head.kind == CURSOR_NIL || head.kind == CURSOR_BOOL ||
                        head.kind == CURSOR_UINT || (head.kind == CURSOR_INT && head.width > 0));
 }

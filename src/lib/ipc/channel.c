@@ -35,7 +35,7 @@ int ipc_send_with(int fd, const void *message, struct ipc_attachment attachment)
     struct msghdr header = {.msg_iov = parts, .msg_iovlen = 2};
     union rights rights = {.bytes = {0}};
 
-    if (attachment.fd != NULL) {
+    if (attachment.fd != nullptr) {
         rights.header = (struct cmsghdr){
             .cmsg_len = CMSG_LEN(sizeof(int)), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS};
         memcpy(CMSG_DATA(&rights.header), attachment.fd, sizeof(int));
@@ -78,7 +78,7 @@ int ipc_receive_with(int fd, enum ipc_direction direction, struct iovec ret,
     struct msghdr header = {.msg_iov = parts, .msg_iovlen = 2};
     union rights rights = {.bytes = {0}};
 
-    if (attachment.fd != NULL) {
+    if (attachment.fd != nullptr) {
         *attachment.fd = -1;
         header.msg_control = &rights;
         header.msg_controllen = sizeof(rights);
@@ -87,8 +87,8 @@ int ipc_receive_with(int fd, enum ipc_direction direction, struct iovec ret,
     if (length < 0 && errno == ECONNRESET) /* see ipc_receive_raw() */
         length = recvmsg(fd, &header, RECEIVE_FLAGS | MSG_CMSG_CLOEXEC);
     if (length < 0)
-        return classify(direction, NULL, 0, -errno);
-    if (attachment.fd != NULL && rights.header.cmsg_type == SCM_RIGHTS)
+        return classify(direction, nullptr, 0, -errno);
+    if (attachment.fd != nullptr && rights.header.cmsg_type == SCM_RIGHTS)
         memcpy(attachment.fd, CMSG_DATA(&rights.header), sizeof(int));
     if ((size_t)length < ret.iov_len)
         return classify(direction, ret.iov_base, ret.iov_len, length);

@@ -33,7 +33,7 @@ int channel_send(struct channel *channel, const void *message)
 {
     const int error = channel->gone ? -EPIPE : ipc_send(channel->fd, message);
 
-    if (error < 0 && error != -EPIPE && channel->on_writable != NULL) {
+    if (error < 0 && error != -EPIPE && channel->on_writable != nullptr) {
         channel->blocked = true;
         (void)update_poll(channel);
     }
@@ -53,7 +53,7 @@ void channel_read(struct channel *channel)
         if (result > 0 || (result == -EBADMSG && channel->skips_invalid))
             continue;
         channel_abandon(channel);
-        if (channel->on_end != NULL)
+        if (channel->on_end != nullptr)
             channel->on_end(channel->arg, result);
     }
 }
@@ -70,7 +70,7 @@ static void on_poll(uv_poll_t *poll, int status, int events)
         channel->on_writable(channel->arg);
     }
     channel_read(channel);
-    if (channel->on_batch != NULL)
+    if (channel->on_batch != nullptr)
         channel->on_batch(channel->arg);
     (void)update_poll(channel);
 }
@@ -90,6 +90,6 @@ int channel_open(struct channel *channel, uv_loop_t *loop)
 void channel_close(struct channel *channel)
 {
     channel_abandon(channel);
-    if (channel->poll.data != NULL)
-        uv_close((uv_handle_t *)&channel->poll, NULL);
+    if (channel->poll.data != nullptr)
+        uv_close((uv_handle_t *)&channel->poll, nullptr);
 }

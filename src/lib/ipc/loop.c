@@ -84,7 +84,7 @@ static bool update_set(struct loop_waiter *waiter, const struct loop *loop)
 
     for (unsigned i = 0; i < waiter->count; i++)
         if (!is_watched(loop, waiter->fds[i]))
-            (void)epoll_ctl(waiter->epoll_fd, EPOLL_CTL_DEL, waiter->fds[i], NULL);
+            (void)epoll_ctl(waiter->epoll_fd, EPOLL_CTL_DEL, waiter->fds[i], nullptr);
     waiter->count = loop->count;
     for (unsigned i = 0; i < loop->count; i++) {
         /* Linux gives the events of poll and epoll the same values. */
@@ -122,7 +122,7 @@ int loop_wait_exactly(struct loop *loop, struct loop_waiter *waiter)
         at.it_value.tv_nsec = (long)(loop->wake_ns % NS_PER_S);
     }
     /* This also clears an old expiry. */
-    (void)timerfd_settime(waiter->timer_fd, TFD_TIMER_ABSTIME, &at, NULL);
+    (void)timerfd_settime(waiter->timer_fd, TFD_TIMER_ABSTIME, &at, nullptr);
     loop_watch(loop, waiter->timer_fd, POLLIN);
     return wait_for_sources(loop, waiter);
 }

@@ -54,7 +54,7 @@ bool ipc_setup_is_valid(const struct ipc_setup *setup)
         !conf_is_consistent(&setup->conf) || setup->self >= setup->conf.node_count)
         return false;
     for (unsigned i = 0; i < setup->conf.vip_count; i++)
-        if (memchr(setup->interfaces[i], '\0', sizeof(setup->interfaces[i])) == NULL)
+        if (memchr(setup->interfaces[i], '\0', sizeof(setup->interfaces[i])) == nullptr)
             return false;
     return true;
 }

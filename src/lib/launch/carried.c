@@ -17,7 +17,7 @@ static size_t count_entries(const char *const *list)
 {
     size_t count = 0;
 
-    while (list[count] != NULL)
+    while (list[count] != nullptr)
         count++;
     return count;
 }
@@ -34,16 +34,16 @@ char **carried_wrap(char *const *own)
     char **ret = new_list((const char *const *)own);
     char **end = ret;
 
-    if (ret == NULL)
-        return NULL;
-    while (*own != NULL)
+    if (ret == nullptr)
+        return nullptr;
+    while (*own != nullptr)
         *end++ = *own++;
-    for (char *const *entry = environ; *entry != NULL; entry++) {
-        if (strchr(*entry, '=') == NULL || starts_with(*entry, "VIPGOSSIP_"))
+    for (char *const *entry = environ; *entry != nullptr; entry++) {
+        if (strchr(*entry, '=') == nullptr || starts_with(*entry, "VIPGOSSIP_"))
             continue;
         if (asprintf(end++, PREFIX "%s", *entry) < 0) {
             free(ret);
-            return NULL;
+            return nullptr;
         }
     }
     return ret;
@@ -53,9 +53,9 @@ static bool has_name_of(const char *const *list, const char *entry)
 {
     const size_t length = strcspn(entry, "=") + 1;
 
-    while (*list != NULL && strncmp(*list, entry, length) != 0)
+    while (*list != nullptr && strncmp(*list, entry, length) != 0)
         list++;
-    return *list != NULL;
+    return *list != nullptr;
 }
 
 const char **carried_unwrap(const char *const *own)
@@ -63,12 +63,12 @@ const char **carried_unwrap(const char *const *own)
     const char **ret = new_list(own);
     const char **end = ret;
 
-    if (ret == NULL)
-        return NULL;
-    for (char *const *entry = environ; *entry != NULL; entry++)
+    if (ret == nullptr)
+        return nullptr;
+    for (char *const *entry = environ; *entry != nullptr; entry++)
         if (starts_with(*entry, PREFIX))
             *end++ = *entry + strlen(PREFIX);
-    for (; *own != NULL; own++)
+    for (; *own != nullptr; own++)
         if (!has_name_of(ret, *own))
             *end++ = *own;
     return ret;

@@ -41,7 +41,7 @@ void launch_find(const char *name, char *path, size_t size)
 
     self[length > 0 ? length : 0] = '\0';
     const char *slash = strrchr(self, '/');
-    for (size_t i = 0; slash != NULL && i < ARRAY_SIZE(places); i++)
+    for (size_t i = 0; slash != nullptr && i < ARRAY_SIZE(places); i++)
         if (snprintf(path, size, "%.*s/%s/%s", (int)(slash - self), self, places[i], name) <
                 (int)size &&
             access(path, X_OK) == 0)
@@ -64,14 +64,14 @@ const char *launch_obstacle(void)
 
     if (pidfd >= 0) {
         (void)close(pidfd);
-        return NULL;
+        return nullptr;
     }
     if (errno == ENOSYS)
         return "the kernel is too old: vipgossip needs Linux 5.4 or later, for pidfds";
     if (errno == EPERM)
         return "a seccomp filter denies pidfd_open, which vipgossip needs; in a container, "
                "upgrade the container engine";
-    return NULL;
+    return nullptr;
 }
 
 int launch_fork(struct launch_process *ret)
@@ -87,7 +87,7 @@ int launch_fork(struct launch_process *ret)
     }
     const int error = -errno;
     (void)kill(pid, SIGKILL);
-    (void)waitpid(pid, NULL, 0);
+    (void)waitpid(pid, nullptr, 0);
     return error;
 }
 
@@ -117,7 +117,7 @@ void launch_ignore_signals(void)
     (void)signal(SIGTERM, SIG_IGN);
     (void)signal(SIGHUP, SIG_IGN);
     (void)sigemptyset(&none);
-    (void)sigprocmask(SIG_SETMASK, &none, NULL);
+    (void)sigprocmask(SIG_SETMASK, &none, nullptr);
 }
 
 /* Moves the descriptors to the numbers that the program expects, and `*file` out of their way. */
@@ -147,17 +147,17 @@ static char *find_variable(const char *name)
 {
     const size_t length = strlen(name);
 
-    for (char **entry = environ; entry != NULL && *entry != NULL; entry++)
+    for (char **entry = environ; entry != nullptr && *entry != nullptr; entry++)
         if (strncmp(*entry, name, length) == 0 && (*entry)[length] == '=')
             return *entry;
-    return NULL;
+    return nullptr;
 }
 
 int launch_exec(const struct launch_program *program)
 {
     char name[32];
-    char *const arguments[] = {name, NULL};
-    char *passed[PASSED_COUNT + 1] = {NULL};
+    char *const arguments[] = {name, nullptr};
+    char *passed[PASSED_COUNT + 1] = {nullptr};
     size_t count = 0;
     int file = program->file;
     const int result = renumber_fds(program, &file);
@@ -167,10 +167,10 @@ int launch_exec(const struct launch_program *program)
     (void)snprintf(name, sizeof(name), "%s", program->name);
     for (size_t i = 0; i < PASSED_COUNT; i++) {
         passed[count] = find_variable(passed_names[i]);
-        count += passed[count] != NULL ? 1 : 0;
+        count += passed[count] != nullptr ? 1 : 0;
     }
     char *const *environment = program->carries_variables ? carried_wrap(passed) : passed;
-    if (environment == NULL)
+    if (environment == nullptr)
         return -ENOMEM;
     if (file >= 0)
         (void)execveat(file, "", arguments, environment, AT_EMPTY_PATH);
@@ -191,7 +191,7 @@ pid_t launch_spawn(const char *const *arguments, const int stdio[static 3])
         if (stdio[fd] >= 0)
             error = posix_spawn_file_actions_adddup2(&actions, stdio[fd], fd);
     if (error == 0)
-        error = posix_spawnp(&pid, arguments[0], &actions, NULL,
+        error = posix_spawnp(&pid, arguments[0], &actions, nullptr,
                              (char *const *)(uintptr_t)arguments, environ);
     (void)posix_spawn_file_actions_destroy(&actions);
     return error == 0 ? pid : -error;
@@ -213,7 +213,7 @@ struct launch_title launch_find_title(int argc, char *argv[])
 
     for (int i = 0; i < argc && argv[i] == end; i++)
         end += strlen(end) + 1;
-    for (char **entry = environ; *entry != NULL && *entry == end; entry++)
+    for (char **entry = environ; *entry != nullptr && *entry == end; entry++)
         end += strlen(end) + 1;
     return (struct launch_title){argv[0], (size_t)(end - argv[0])};
 }
@@ -233,7 +233,7 @@ void launch_set_title(struct launch_title title, const char *name)
 void launch_kill(const struct launch_process *process)
 {
     if (process->pid != 0)
-        (void)pidfd_send_signal(process->pidfd, SIGKILL, NULL, 0);
+        (void)pidfd_send_signal(process->pidfd, SIGKILL, nullptr, 0);
 }
 
 bool launch_reap(struct launch_process *process, int wait_ms, struct launch_end *ret)

@@ -16,10 +16,10 @@
 const char *privilege_missing(void)
 {
     if (capng_get_caps_process() < 0)
-        return NULL; /* no /proc; a missing capability causes an error later */
+        return nullptr; /* no /proc; a missing capability causes an error later */
     if (!capng_have_capability(CAPNG_EFFECTIVE, CAP_NET_ADMIN))
         return "CAP_NET_ADMIN";
-    return capng_have_capability(CAPNG_EFFECTIVE, CAP_NET_RAW) ? NULL : "CAP_NET_RAW";
+    return capng_have_capability(CAPNG_EFFECTIVE, CAP_NET_RAW) ? nullptr : "CAP_NET_RAW";
 }
 
 struct privilege_user privilege_find_user(void)
@@ -27,7 +27,7 @@ struct privilege_user privilege_find_user(void)
     struct privilege_user none = {.change = false};
     const struct passwd *entry = getpwnam(PRIVILEGE_USER);
 
-    if (entry == NULL || entry->pw_uid == geteuid() || capng_get_caps_process() < 0 ||
+    if (entry == nullptr || entry->pw_uid == geteuid() || capng_get_caps_process() < 0 ||
         !capng_have_capability(CAPNG_EFFECTIVE, CAP_SETUID) ||
         !capng_have_capability(CAPNG_EFFECTIVE, CAP_SETGID))
         return none;
@@ -91,8 +91,8 @@ static gid_t group_of(const struct conf *conf, unsigned client, gid_t none)
     if (stat(conf_client_socket(conf, client), &status) == 0)
         return privilege_needs_group(&status) ? status.st_gid : none;
     const struct group *docker =
-        privilege_is_for_docker(conf, client) ? getgrnam(PRIVILEGE_DOCKER_GROUP) : NULL;
-    return docker != NULL ? docker->gr_gid : none;
+        privilege_is_for_docker(conf, client) ? getgrnam(PRIVILEGE_DOCKER_GROUP) : nullptr;
+    return docker != nullptr ? docker->gr_gid : none;
 }
 
 bool privilege_is_member(const struct passwd *user, gid_t group, bool if_unknown)

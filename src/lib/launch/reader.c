@@ -159,7 +159,7 @@ int reader_begin(struct reader *reader, const struct reader_job *job, struct con
     (void)close(ends[1]);
     if (result > 0)
         return 0;
-    if (launch_obstacle() != NULL)
+    if (launch_obstacle() != nullptr)
         (void)conf_error_set(error, "%s", launch_obstacle());
     else
         (void)conf_error_set(error, "%s: cannot start a process to read it: %s", job->input_name,
@@ -185,7 +185,7 @@ int reader_run(const struct reader_job *job, struct conf_error *error)
 }
 
 struct source {
-    const char *file; /* NULL for the environment */
+    const char *file; /* nullptr for the environment */
     const char *node;
 };
 
@@ -194,7 +194,7 @@ static void read_source(void *arg, void *ret)
     const struct source *source = arg;
     struct report *report = ret;
 
-    report->result = source->file != NULL
+    report->result = source->file != nullptr
                          ? conf_read_file(source->file, source->node, &report->conf, &report->error)
                          : conf_read_environment(source->node, &report->conf, &report->error);
 }
@@ -207,10 +207,10 @@ int reader_read(const char *file, const char *node, struct conf *ret, struct con
                                    .arg = &source,
                                    .report = report,
                                    .size = sizeof(*report),
-                                   .input_name = file != NULL ? file : "the environment",
+                                   .input_name = file != nullptr ? file : "the environment",
                                    .timeout_ms = READER_TIMEOUT_MS};
 
-    if (report == NULL)
+    if (report == nullptr)
         return conf_error_set(error, "out of memory");
     int result = reader_run(&job, error);
     if (result == 0) {

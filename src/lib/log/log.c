@@ -36,7 +36,7 @@ static bool is_journal(int fd)
     char text[48];
     struct stat status;
 
-    if (stream == NULL || fstat(fd, &status) < 0)
+    if (stream == nullptr || fstat(fd, &status) < 0)
         return false;
     (void)snprintf(text, sizeof(text), "%ju:%ju", (uintmax_t)status.st_dev,
                    (uintmax_t)status.st_ino);
@@ -83,8 +83,8 @@ static bool journal_send(int fd, int priority, const char *text, const struct lo
     add_field(&entry, "MESSAGE", text);
     add_field(&entry, "PRIORITY", number);
     add_field(&entry, "SYSLOG_IDENTIFIER", IDENTIFIER);
-    for (; fields->name != NULL; fields++)
-        if (fields->value != NULL)
+    for (; fields->name != nullptr; fields++)
+        if (fields->value != nullptr)
             add_field(&entry, fields->name, fields->value);
     return send(fd, entry.bytes, entry.length, MSG_DONTWAIT | MSG_NOSIGNAL) ==
            (ssize_t)entry.length;
@@ -108,16 +108,16 @@ static struct {
     bool journal;       /* the journal adds the time and the program name itself */
     unsigned unwritten; /* lines dropped since the last one written */
     int journal_fd;     /* socket for entries with fields, or -1 */
-    char *captured;     /* buffer of log_capture_errors(), or NULL */
+    char *captured;     /* buffer of log_capture_errors(), or nullptr */
     size_t captured_size;
-} log_state = {"vipgossip", LOG_LEVEL_INFO, false, 0, -1, NULL, 0};
+} log_state = {"vipgossip", LOG_LEVEL_INFO, false, 0, -1, nullptr, 0};
 
 void log_open(const char *program, enum log_level level)
 {
     log_state.program = program;
     log_state.level = level;
     /* Shells in a desktop session inherit JOURNAL_STREAM, so ignore it on a terminal. */
-    log_state.journal = getenv("JOURNAL_STREAM") != NULL && !isatty(STDERR_FILENO);
+    log_state.journal = getenv("JOURNAL_STREAM") != nullptr && !isatty(STDERR_FILENO);
     /* Makes the C library load the time zone now, before the sandbox blocks file access. */
     tzset();
 }
@@ -202,7 +202,7 @@ static void write_or_drop(enum log_level level, const char *text)
     write_line(level, text);
 }
 
-/* Preserves errno, so that a caller may log before testing it. `fields` may be NULL. */
+/* Preserves errno, so that a caller may log before testing it. `fields` may be nullptr. */
 __attribute__((format(printf, 3, 0))) static void log_line(enum log_level level,
                                                            const struct log_field *fields,
                                                            const char *format, va_list arguments)
@@ -212,13 +212,13 @@ __attribute__((format(printf, 3, 0))) static void log_line(enum log_level level,
 
     if (level > log_state.level)
         return;
-    if (level == LOG_LEVEL_ERROR && log_state.captured != NULL) {
+    if (level == LOG_LEVEL_ERROR && log_state.captured != nullptr) {
         (void)vsnprintf(log_state.captured, log_state.captured_size, format, arguments);
         return;
     }
     if (vsnprintf(text, sizeof(text), format, arguments) < 0)
         text[0] = '\0';
-    if (fields == NULL || log_state.journal_fd < 0 ||
+    if (fields == nullptr || log_state.journal_fd < 0 ||
         !journal_send(log_state.journal_fd, levels[level].syslog, text, fields))
         write_or_drop(level, text);
     errno = errno_before;
@@ -233,13 +233,13 @@ void log_fields(enum log_level level, const struct log_field *fields, const char
     va_end(arguments);
 }
 
-#define LOG_FUNCTION(name, level)                 \
-    void name(const char *format, ...)            \
-    {                                             \
-        va_list arguments;                        \
-        va_start(arguments, format);              \
-        log_line(level, NULL, format, arguments); \
-        va_end(arguments);                        \
+#define LOG_FUNCTION(name, level)                    \
+    void name(const char *format, ...)               \
+    {                                                \
+        va_list arguments;                           \
+        va_start(arguments, format);                 \
+        log_line(level, nullptr, format, arguments); \
+        va_end(arguments);                           \
     }
 
 LOG_FUNCTION(log_error, LOG_LEVEL_ERROR)

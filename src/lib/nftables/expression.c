@@ -115,7 +115,7 @@ void expression_verdict(struct nftnl_rule *rule, int verdict, const char *chain)
 
     nftnl_expr_set_u32(one, NFTNL_EXPR_IMM_DREG, NFT_REG_VERDICT);
     nftnl_expr_set_u32(one, NFTNL_EXPR_IMM_VERDICT, (uint32_t)verdict);
-    if (chain != NULL)
+    if (chain != nullptr)
         nftnl_expr_set_str(one, NFTNL_EXPR_IMM_CHAIN, chain);
 }
 

@@ -19,14 +19,14 @@
 
 static void finish_message(struct transaction *work)
 {
-    if (work->rule != NULL) {
+    if (work->rule != nullptr) {
         nftnl_rule_nlmsg_build_payload(work->message, work->rule);
         nftnl_rule_free(work->rule);
     }
-    if (work->message != NULL)
+    if (work->message != nullptr)
         work->batch.length += NLMSG_ALIGN(work->message->nlmsg_len);
-    work->rule = NULL;
-    work->message = NULL;
+    work->rule = nullptr;
+    work->message = nullptr;
 }
 
 /* Returns space for the next message. A full batch is reset and marked as failed. */
@@ -55,7 +55,7 @@ struct transaction_suffix transaction_suffix_of(const struct conf *conf, unsigne
     (void)snprintf(ret.text, sizeof(ret.text), "%s%s%.15s",
                    CONF_ADDRESS_STRING(&conf->addresses[section->address_first]),
                    zone[0] != '\0' ? "-" : "", zone);
-    for (char *at = strchr(ret.text, ':'); at != NULL; at = strchr(at, ':'))
+    for (char *at = strchr(ret.text, ':'); at != nullptr; at = strchr(at, ':'))
         *at = '_';
     return ret;
 }
@@ -74,7 +74,7 @@ bool transaction_begin_large(struct transaction *ret, const char *table, uint8_t
 {
     char *buffer = malloc(TRANSACTION_LARGE_BYTES);
 
-    if (buffer == NULL)
+    if (buffer == nullptr)
         return false;
     *ret = transaction_begin(buffer, table);
     ret->batch.size = TRANSACTION_LARGE_BYTES;
@@ -145,11 +145,11 @@ static void put_chain(struct transaction *work, const char *name,
 
     nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, work->table);
     nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, name);
-    if (hook != NULL) {
+    if (hook != nullptr) {
         nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, type);
         nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hook->number);
         nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, hook->priority);
-        if (hook->interface != NULL)
+        if (hook->interface != nullptr)
             nftnl_chain_set_str(chain, NFTNL_CHAIN_DEV, hook->interface);
     }
     nftnl_chain_nlmsg_build_payload(add_message(work, NFT_MSG_NEWCHAIN, NLM_F_CREATE), chain);
@@ -248,7 +248,7 @@ int transaction_commit_large(struct transaction *work, struct netlink *netfilter
 int transaction_try(struct transaction *work, struct netlink *netfilter)
 {
     finish_message(work);
-    return netlink_batch_run(netfilter, &work->batch, NULL);
+    return netlink_batch_run(netfilter, &work->batch, nullptr);
 }
 
 int transaction_commit(struct transaction *work, struct netlink *netfilter)
@@ -290,7 +290,7 @@ int transaction_find_address(struct netlink *netfilter, const char *table,
                                                 ipv4 ? TRANSACTION_SET_IPV4 : TRANSACTION_SET_IPV6);
 
     (void)transaction_element(set, address->bytes, ipv4 ? 4 : 16);
-    if (request != NULL) /* a new request has room for one element */
+    if (request != nullptr) /* a new request has room for one element */
         nftnl_set_elems_nlmsg_build_payload(nlmsg_hdr(request), set);
     nftnl_set_free(set);
     return netlink_command(netfilter, request);

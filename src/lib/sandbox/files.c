@@ -61,7 +61,7 @@ int sandbox_forbid_files(const char *directory)
 
     if (rules < 0)
         return rules;
-    return enforce(rules, directory != NULL ? allow(rules, directory, RIGHTS_FILES) : 0);
+    return enforce(rules, directory != nullptr ? allow(rules, directory, RIGHTS_FILES) : 0);
 }
 
 int sandbox_read_only(const char *const *paths)
@@ -70,7 +70,7 @@ int sandbox_read_only(const char *const *paths)
 
     if (rules < 0)
         return rules;
-    for (; *paths != NULL; paths++) {
+    for (; *paths != nullptr; paths++) {
         (void)allow(rules, *paths, LANDLOCK_ACCESS_FS_READ_FILE);
         /* fails harmlessly for a regular file */
         (void)allow(rules, *paths, LANDLOCK_ACCESS_FS_READ_DIR);

@@ -153,7 +153,7 @@ static void on_violation(int number, siginfo_t *info, void *context)
     char *at = append(text, end, "the sandbox does not allow the system call ");
 
     (void)context;
-    at = append(at, end, name != NULL ? name : "unknown");
+    at = append(at, end, name != nullptr ? name : "unknown");
     at = append(at, end, " (number ");
     at = append_number(at, end, (unsigned)info->si_syscall);
     at = append(at, end, "); exiting. This is a bug in vipgossip, or the process is compromised");
@@ -169,7 +169,7 @@ static int set_handler(void)
                                .sa_flags = (int)(SA_SIGINFO | SA_RESETHAND | SA_NODEFER)};
 
     (void)sigemptyset(&action.sa_mask);
-    return sigaction(SIGSYS, &action, NULL) < 0 ? -errno : 0;
+    return sigaction(SIGSYS, &action, nullptr) < 0 ? -errno : 0;
 }
 
 static int add_call(scmp_filter_ctx filter, const struct sandbox_call *call)
@@ -269,13 +269,13 @@ int sandbox_refuse_io_uring(void)
 {
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ALLOW);
 
-    return load(filter, filter == NULL ? -ENOMEM : refuse_io_uring(filter));
+    return load(filter, filter == nullptr ? -ENOMEM : refuse_io_uring(filter));
 }
 
 int sandbox_filter_calls(const struct sandbox_list *list)
 {
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_TRAP);
-    int result = filter == NULL ? -ENOMEM : fill_filter(filter, list);
+    int result = filter == nullptr ? -ENOMEM : fill_filter(filter, list);
 
     if (result == 0)
         result = refuse_paths(filter, list);
@@ -288,5 +288,5 @@ int sandbox_limit_calls(const struct sandbox_list *list)
 {
     scmp_filter_ctx filter = seccomp_init(SCMP_ACT_ERRNO(EPERM));
 
-    return load(filter, filter == NULL ? -ENOMEM : fill_filter(filter, list));
+    return load(filter, filter == nullptr ? -ENOMEM : fill_filter(filter, list));
 }

@@ -90,7 +90,7 @@ static int lock_mappings(void)
 {
     if (mlockall(MCL_CURRENT | MCL_ONFAULT) < 0)
         return -errno;
-    const int error = dl_iterate_phdr(load_segments, NULL);
+    const int error = dl_iterate_phdr(load_segments, nullptr);
     let_stack_grow();
     return error;
 }

@@ -26,7 +26,7 @@ const char *sandbox_call_name(int number)
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (names[i].number == number)
             return names[i].name;
-    return NULL;
+    return nullptr;
 }
 
 void sandbox_forbid_dumps(void)
@@ -52,19 +52,19 @@ int sandbox_lock_secret(void *bytes, size_t length)
 
 void *sandbox_map_private(size_t size)
 {
-    void *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    void *bytes = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
     if (bytes == MAP_FAILED)
-        return NULL;
+        return nullptr;
     if (madvise(bytes, size, MADV_WIPEONFORK) == 0 && madvise(bytes, size, MADV_DONTDUMP) == 0)
         return bytes;
     (void)munmap(bytes, size);
-    return NULL;
+    return nullptr;
 }
 
 void sandbox_unmap_private(void *bytes, size_t size)
 {
-    if (bytes == NULL)
+    if (bytes == nullptr)
         return;
     explicit_bzero(bytes, size);
     (void)munmap(bytes, size);

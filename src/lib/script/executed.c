@@ -38,8 +38,8 @@ static const struct runner {
     enum role role;
     const char *code_option; /* matches the option that supplies inline code */
 } runners[] = {
-    {"@(env|timeout|nice|nohup|setsid)", ROLE_WRAPPER, NULL},
-    {"flock", ROLE_LOCKER, NULL},
+    {"@(env|timeout|nice|nohup|setsid)", ROLE_WRAPPER, nullptr},
+    {"flock", ROLE_LOCKER, nullptr},
     {"?(a|ba|da|k|z)sh", ROLE_SHELL, "-*([a-zA-Z])c*([a-zA-Z])"},
     {"python*([0-9.])", ROLE_INTERPRETER, "-*([bBdEiIOPqsSuvx])[cm]*"},
     {"perl*([0-9.])", ROLE_INTERPRETER, "-*([0-9aclnpsStTwWX])[eE]*"},
@@ -51,7 +51,7 @@ static const struct runner {
 struct search {
     executed_visitor *visit;
     void *arg;
-    const char *script; /* the script whose #! line is being followed, or NULL */
+    const char *script; /* the script whose #! line is being followed, or nullptr */
     unsigned depth;
     bool is_certain_only;
     bool has_other_path; /* PATH may differ from SCRIPT_PATH */
@@ -69,15 +69,15 @@ static const struct runner *find_runner(const char *program)
     const char *slash = strrchr(program, '/');
 
     for (size_t i = 0; i < ARRAY_SIZE(runners); i++)
-        if (matches(runners[i].name, slash != NULL ? slash + 1 : program))
+        if (matches(runners[i].name, slash != nullptr ? slash + 1 : program))
             return &runners[i];
-    return NULL;
+    return nullptr;
 }
 
 static bool visit_program(struct search search, const char *path)
 {
     const struct executed_file file = {
-        .path = path, .script = search.script, .is_runner = find_runner(path) != NULL};
+        .path = path, .script = search.script, .is_runner = find_runner(path) != nullptr};
 
     return search.visit(search.arg, &file);
 }
@@ -116,13 +116,13 @@ static bool find_program(const char *name, char ret[static PATH_MAX])
  * blank is treated as text. */
 static bool is_missing(const char *word)
 {
-    return word[0] == '/' && strpbrk(word, BLANKS) == NULL && access(word, F_OK) < 0;
+    return word[0] == '/' && strpbrk(word, BLANKS) == nullptr && access(word, F_OK) < 0;
 }
 
 static bool check_first_line(struct search search, const char *program)
 {
     char line[FIRST_LINE_MAX + 1] = "";
-    const char *words[WORDS_MAX + 1] = {NULL};
+    const char *words[WORDS_MAX + 1] = {nullptr};
     char *rest = line + 2;
 
     if (textfile_read(program, 0, line, sizeof(line)) < 0)
@@ -131,9 +131,9 @@ static bool check_first_line(struct search search, const char *program)
         return true;
     line[strcspn(line, "\n")] = '\0';
     for (size_t i = 0; i < WORDS_MAX; i++)
-        words[i] = strtok_r(i == 0 ? line + 2 : NULL, BLANKS, &rest);
+        words[i] = strtok_r(i == 0 ? line + 2 : nullptr, BLANKS, &rest);
     search.script = program;
-    return words[0] == NULL || words[0][0] != '/' || check_command(search, words[0], words + 1);
+    return words[0] == nullptr || words[0][0] != '/' || check_command(search, words[0], words + 1);
 }
 
 /* Copies a shell word to `ret` without its quotes. Returns the text after the word. */
@@ -143,7 +143,8 @@ static const char *parse_word(const char *text, char *ret)
     int depth = 0; /* nesting of $(...) within the word */
 
     for (; *text != '\0'; text++) {
-        if (quote == '\0' && depth == 0 && *text != '(' && strchr(BLANKS SEPARATORS, *text) != NULL)
+        if (quote == '\0' && depth == 0 && *text != '(' &&
+            strchr(BLANKS SEPARATORS, *text) != nullptr)
             break;
         if (quote == '\0')
             depth += (*text == '(') - (*text == ')');
@@ -175,15 +176,15 @@ static const char *parse_command(const char *text, const char *const *parameters
         if (count == 0 && matches("@(exec|!|if|then|else|{|" ASSIGNMENT ")", buffer))
             continue;
         if (is_known && strcmp(buffer, "$@") == 0)
-            while (*parameters != NULL && count < WORDS_MAX)
+            while (*parameters != nullptr && count < WORDS_MAX)
                 ret[count++] = *parameters++;
-        is_known = is_known && count < WORDS_MAX && strpbrk(buffer, "$`*?[<>") == NULL;
+        is_known = is_known && count < WORDS_MAX && strpbrk(buffer, "$`*?[<>") == nullptr;
         if (is_known) {
             ret[count++] = buffer;
             buffer += strlen(buffer) + 1;
         }
     }
-    ret[count] = NULL;
+    ret[count] = nullptr;
     return text + strspn(text, SEPARATORS);
 }
 
@@ -200,7 +201,7 @@ static bool check_inline(struct search search, const char *text, const char *con
     if (search.is_certain_only && has_alternative(text))
         return true;
     char *buffer = malloc(strlen(text) + 1);
-    bool is_accepted = buffer != NULL;
+    bool is_accepted = buffer != nullptr;
 
     search.has_other_path |= matches("*PATH=*", text);
     while (is_accepted && *text != '\0') {
@@ -208,9 +209,9 @@ static bool check_inline(struct search search, const char *text, const char *con
         char program[PATH_MAX];
 
         text = parse_command(text, parameters, buffer, words);
-        if (words[0] != NULL && find_program(words[0], program))
+        if (words[0] != nullptr && find_program(words[0], program))
             is_accepted = check_command(search, program, words + 1);
-        else if (words[0] != NULL && words[0][0] == '/' && search.is_certain_only)
+        else if (words[0] != nullptr && words[0][0] == '/' && search.is_certain_only)
             is_accepted = visit_program(search, words[0]);
         if (search.is_certain_only)
             break;
@@ -229,7 +230,7 @@ static bool is_wrapper_setting(const char *word)
 static bool is_certainly_absent(struct search search, const char *word)
 {
     return word[0] == '/' ||
-           (!search.has_other_path && strchr(word, '/') == NULL && !matches(NUMBER, word));
+           (!search.has_other_path && strchr(word, '/') == nullptr && !matches(NUMBER, word));
 }
 
 /* Checks the command that a wrapper runs, skipping its settings and the values of its options. */
@@ -237,7 +238,7 @@ static bool check_wrapped(struct search search, bool has_lock_file, const char *
 {
     char program[PATH_MAX];
 
-    for (const char *before = ""; *arguments != NULL; before = *arguments++) {
+    for (const char *before = ""; *arguments != nullptr; before = *arguments++) {
         const char *word = *arguments;
 
         if (search.is_certain_only && matches("[0-9]*", word) && !matches(NUMBER, word))
@@ -253,8 +254,8 @@ static bool check_wrapped(struct search search, bool has_lock_file, const char *
             return !is_certainly_absent(search, word) || visit_program(search, word);
         if (!search.is_certain_only && is_missing(word))
             return visit_program(search, word);
-        if (strpbrk(word, BLANKS) != NULL) /* a whole command, as after env -S or flock -c */
-            return check_inline(search, word, (const char *const[]){NULL});
+        if (strpbrk(word, BLANKS) != nullptr) /* a whole command, as after env -S or flock -c */
+            return check_inline(search, word, (const char *const[]){nullptr});
         if (search.is_certain_only || before[0] != '-')
             break;
     }
@@ -265,13 +266,13 @@ static bool check_wrapped(struct search search, bool has_lock_file, const char *
  * and the parameters. */
 static bool check_shell_text(struct search search, const char *const *arguments)
 {
-    while (*arguments != NULL && (*arguments)[0] == '-')
+    while (*arguments != nullptr && (*arguments)[0] == '-')
         arguments++;
-    if (*arguments == NULL)
+    if (*arguments == nullptr)
         return true;
     if (search.is_certain_only && matches(EXEC_ZERO, arguments[0]))
         return check_inline(search, "$@", arguments + 1);
-    return check_inline(search, arguments[0], arguments + (arguments[1] != NULL ? 2 : 1));
+    return check_inline(search, arguments[0], arguments + (arguments[1] != nullptr ? 2 : 1));
 }
 
 /* Node.js also looks for the script with ".js" appended. */
@@ -285,7 +286,7 @@ static bool may_lack_suffix(const struct runner *runner, const char *script)
 static bool check_script(struct search search, const struct runner *runner,
                          const char *const *arguments)
 {
-    for (const char *before = ""; *arguments != NULL; before = *arguments++) {
+    for (const char *before = ""; *arguments != nullptr; before = *arguments++) {
         const char *word = *arguments;
 
         search.has_other_path |= matches("-*[il]*", word); /* such a shell reads a profile */
@@ -308,9 +309,9 @@ static bool check_command(struct search search, const char *program, const char 
     if (!visit_program(search, program) || ++search.depth > DEPTH_MAX ||
         !check_first_line(search, program))
         return false;
-    if (runner == NULL)
+    if (runner == nullptr)
         return true;
-    return runner->code_option != NULL
+    return runner->code_option != nullptr
                ? check_script(search, runner, arguments)
                : check_wrapped(search, runner->role == ROLE_LOCKER, arguments);
 }
@@ -337,7 +338,7 @@ static bool is_usable(void *arg, const struct executed_file *file)
 
 bool executed_can_start(const char *const *arguments)
 {
-    return executed_visit_certain(arguments, is_usable, NULL);
+    return executed_visit_certain(arguments, is_usable, nullptr);
 }
 
 static struct executed_script name_script(const char *word, const char *name, size_t length)
@@ -353,9 +354,9 @@ static struct executed_script guess_in_code(const char *interpreter, const char 
 {
     const char *code = words[0];
 
-    if (matches(EXEC_ZERO, code) && words[1] != NULL)
+    if (matches(EXEC_ZERO, code) && words[1] != nullptr)
         return executed_guess_script(words + 1);
-    if (matches("*@(exec|!) \"$@\"*", code) && words[1] != NULL && words[2] != NULL)
+    if (matches("*@(exec|!) \"$@\"*", code) && words[1] != nullptr && words[2] != nullptr)
         return executed_guess_script(words + 2);
     return code[0] == '/' ? name_script(code, code, strcspn(code, BLANKS SEPARATORS))
                           : name_script(code, interpreter, strlen(interpreter));
@@ -364,18 +365,18 @@ static struct executed_script guess_in_code(const char *interpreter, const char 
 struct executed_script executed_guess_script(const char *const *arguments)
 {
     const struct runner *runner = find_runner(arguments[0]);
-    bool has_lock_file = runner != NULL && runner->role == ROLE_LOCKER;
+    bool has_lock_file = runner != nullptr && runner->role == ROLE_LOCKER;
 
-    for (size_t i = 1; runner != NULL && arguments[i] != NULL; i++) {
+    for (size_t i = 1; runner != nullptr && arguments[i] != nullptr; i++) {
         const char *word = arguments[i];
 
-        if (runner->code_option != NULL && matches(runner->code_option, arguments[i - 1]))
+        if (runner->code_option != nullptr && matches(runner->code_option, arguments[i - 1]))
             return guess_in_code(arguments[0], arguments + i);
         if (is_wrapper_setting(word))
             continue;
         if (has_lock_file)
             has_lock_file = false;
-        else if (arguments[i - 1][0] != '-' || (word[0] == '/' && strpbrk(word, BLANKS) == NULL))
+        else if (arguments[i - 1][0] != '-' || (word[0] == '/' && strpbrk(word, BLANKS) == nullptr))
             return executed_guess_script(arguments + i);
     }
     return name_script(arguments[0], arguments[0], strlen(arguments[0]));

@@ -35,10 +35,10 @@ struct word {
 
 static bool is_among(struct word word, const char *const *names)
 {
-    while (*names != NULL &&
+    while (*names != nullptr &&
            (strlen(*names) != word.length || memcmp(*names, word.text, word.length) != 0))
         names++;
-    return *names != NULL;
+    return *names != nullptr;
 }
 
 /* Returns the name of a program in a bin directory, and any other word unchanged. */
@@ -46,7 +46,7 @@ static struct word name_of(struct word word)
 {
     const char *slash = memrchr(word.text, '/', word.length);
 
-    if (slash == NULL || slash - word.text < 3 || memcmp(slash - 3, "bin", 3) != 0)
+    if (slash == nullptr || slash - word.text < 3 || memcmp(slash - 3, "bin", 3) != 0)
         return word;
     return (struct word){slash + 1, word.length - (size_t)(slash + 1 - word.text)};
 }
@@ -56,11 +56,11 @@ static struct word name_of(struct word word)
 static bool is_prefix(struct word word)
 {
     static const char *const prefixes[] = {
-        "if",      "then", "elif", "else", "while",   "until", "do",   "!", ".", "exec",
-        "command", "sh",   "bash", "dash", "timeout", "env",   "nice", "{", NULL};
+        "if",      "then", "elif", "else", "while",   "until", "do",   "!", ".",    "exec",
+        "command", "sh",   "bash", "dash", "timeout", "env",   "nice", "{", nullptr};
 
-    return is_among(name_of(word), prefixes) || strchr("-0123456789", word.text[0]) != NULL ||
-           memchr(word.text, '=', word.length) != NULL;
+    return is_among(name_of(word), prefixes) || strchr("-0123456789", word.text[0]) != nullptr ||
+           memchr(word.text, '=', word.length) != nullptr;
 }
 
 static void add_script(struct search *search, struct word word)
@@ -73,7 +73,8 @@ static void add_script(struct search *search, struct word word)
 static bool search_word(struct search *search, struct word word)
 {
     /* An error message of ping begins with "ping:". */
-    static const char *const names[] = {"ping", "ping:", "ping4", "ping6", "fping", "fping6", NULL};
+    static const char *const names[] = {"ping",  "ping:",  "ping4", "ping6",
+                                        "fping", "fping6", nullptr};
 
     if (!search->expects_program)
         return false;
@@ -139,7 +140,7 @@ bool ping_is_run_by(const char *const *arguments)
     struct search search = {.expects_program = true};
     char text[SCRIPT_BYTES];
 
-    for (; *arguments != NULL; arguments++)
+    for (; *arguments != nullptr; arguments++)
         if (search_text(&search, *arguments))
             return true;
     for (unsigned i = 0; i < search.script_count; i++) {

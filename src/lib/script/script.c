@@ -24,7 +24,7 @@ size_t script_encode(const struct script_request *request, char ret[static SCRIP
     size_t length = 0;
     bool fits = append(ret, &length, request->user) && append(ret, &length, request->node);
 
-    for (unsigned i = 0; fits && request->arguments[i] != NULL; i++)
+    for (unsigned i = 0; fits && request->arguments[i] != nullptr; i++)
         fits = append(ret, &length, request->arguments[i]);
     return fits ? length : 0;
 }
@@ -37,9 +37,9 @@ bool script_decode(const char *bytes, size_t length, struct script_request *ret)
     if (length == 0 || length > SCRIPT_REQUEST_BYTES || bytes[length - 1] != '\0')
         return false;
     for (size_t at = 0; at < length; at += strlen(bytes + at) + 1)
-        if (ret->user == NULL)
+        if (ret->user == nullptr)
             ret->user = bytes + at;
-        else if (ret->node == NULL)
+        else if (ret->node == nullptr)
             ret->node = bytes + at;
         else if (count < SCRIPT_ARGUMENTS_MAX)
             ret->arguments[count++] = bytes + at;
@@ -48,18 +48,18 @@ bool script_decode(const char *bytes, size_t length, struct script_request *ret)
     return count > 0 && name_is_valid(ret->node);
 }
 
-/* Returns the arguments that follow the listed command, or NULL if the request does not match
+/* Returns the arguments that follow the listed command, or nullptr if the request does not match
  * it. */
 static const char *const *match(const struct conf *conf, const struct conf_words *user,
                                 const struct conf_words *command,
                                 const struct script_request *request)
 {
     if (user->count == 0 || strcmp(conf_word(conf, user, 0), request->user) != 0)
-        return NULL;
+        return nullptr;
     for (unsigned i = 0; i < command->count; i++)
-        if (request->arguments[i] == NULL ||
+        if (request->arguments[i] == nullptr ||
             strcmp(conf_word(conf, command, i), request->arguments[i]) != 0)
-            return NULL;
+            return nullptr;
     return request->arguments + command->count;
 }
 
@@ -68,10 +68,11 @@ static bool is_state_and_priority(const char *const *rest)
     bool is_state = false;
     uint64_t priority;
 
-    for (unsigned state = CONF_NOTIFY_MASTER; rest[0] != NULL && state <= CONF_NOTIFY_STOP; state++)
+    for (unsigned state = CONF_NOTIFY_MASTER; rest[0] != nullptr && state <= CONF_NOTIFY_STOP;
+         state++)
         is_state |= strcmp(rest[0], conf_notify_state_name((enum conf_notify_when)state)) == 0;
-    return is_state && rest[1] != NULL && strlen(rest[1]) <= 3 &&
-           number_parse(rest[1], UINT64_MAX, &priority) && rest[2] == NULL;
+    return is_state && rest[1] != nullptr && strlen(rest[1]) <= 3 &&
+           number_parse(rest[1], UINT64_MAX, &priority) && rest[2] == nullptr;
 }
 
 bool script_is_listed(const struct conf *conf, const struct script_request *request)
@@ -80,15 +81,15 @@ bool script_is_listed(const struct conf *conf, const struct script_request *requ
         const struct conf_check *check = &conf->checks[i];
         const char *const *rest = match(conf, &check->user, &check->target, request);
 
-        if (rest != NULL && rest[0] == NULL)
+        if (rest != nullptr && rest[0] == nullptr)
             return true;
     }
     for (unsigned i = 0; i < conf->notify_count; i++) {
         const struct conf_notify *notify = &conf->notifies[i];
         const char *const *rest = match(conf, &notify->user, &notify->exec, request);
 
-        if (rest != NULL &&
-            (notify->when > CONF_NOTIFY_STOP ? is_state_and_priority(rest) : rest[0] == NULL))
+        if (rest != nullptr &&
+            (notify->when > CONF_NOTIFY_STOP ? is_state_and_priority(rest) : rest[0] == nullptr))
             return true;
     }
     return false;
@@ -107,5 +108,5 @@ const char *script_find_hiding_setting(const char *path)
     for (size_t i = 0; i < ARRAY_SIZE(hidden); i++)
         if (strncmp(path, hidden[i].directory, strlen(hidden[i].directory)) == 0)
             return hidden[i].setting;
-    return NULL;
+    return nullptr;
 }

@@ -15,15 +15,16 @@
  * its codes differ between TLS libraries. */
 struct refusal refusal_explain(const char *error)
 {
-    if (strstr(error, "subject name") != NULL)
+    if (strstr(error, "subject name") != nullptr)
         return (struct refusal){"the certificate is for another host name",
                                 "use one of its names in the URL"};
-    if (strstr(error, "has expired") != NULL)
+    if (strstr(error, "has expired") != nullptr)
         return (struct refusal){"the certificate has expired",
                                 "renew it, or correct this host's clock"};
-    if (strstr(error, "not yet valid") != NULL)
+    if (strstr(error, "not yet valid") != nullptr)
         return (struct refusal){"the certificate is not valid yet", "check this host's clock"};
-    if (strstr(error, "issuer certificate") != NULL || strstr(error, "signed certificate") != NULL)
+    if (strstr(error, "issuer certificate") != nullptr ||
+        strstr(error, "signed certificate") != nullptr)
         return (struct refusal){"the certificate is from an unknown certificate authority",
                                 ADD_AUTHORITY};
     return (struct refusal){"the certificate cannot be verified",

@@ -8,7 +8,7 @@
 
 #define CACHE_MAX_S (24 * 60 * 60) /* libcurl's default */
 
-/* Returns NULL if libcurl uses no file. */
+/* Returns nullptr if libcurl uses no file. */
 static const char *system_bundle(void)
 {
     static const char *const bundles[] = {
@@ -19,7 +19,7 @@ static const char *system_bundle(void)
     };
     const char *built_in = curl_version_info(CURLVERSION_NOW)->cainfo;
 
-    if (built_in == NULL || access(built_in, F_OK) == 0)
+    if (built_in == nullptr || access(built_in, F_OK) == 0)
         return built_in;
     for (size_t i = 0; i < ARRAY_SIZE(bundles); i++)
         if (access(bundles[i], R_OK) == 0)
@@ -45,10 +45,10 @@ static bool is_same_version(const struct stat *a, const struct stat *b)
 
 unsigned trust_unchanged_s(struct trust_watch *watch, const char *ca_file, uint64_t now_ns)
 {
-    const char *path = ca_file != NULL ? ca_file : system_bundle();
+    const char *path = ca_file != nullptr ? ca_file : system_bundle();
     struct stat status = {0};
 
-    if (path == NULL || stat(path, &status) < 0 || !is_same_version(&status, &watch->status))
+    if (path == nullptr || stat(path, &status) < 0 || !is_same_version(&status, &watch->status))
         *watch = (struct trust_watch){status, now_ns};
     return (unsigned)span_min((now_ns - watch->since_ns) / NS_PER_S, CACHE_MAX_S);
 }

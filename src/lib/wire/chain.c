@@ -34,7 +34,7 @@ static struct walk begin_walk(const struct chain_author *author,
 static void hash_step(struct walk *walk)
 {
     uint8_t hash[crypto_generichash_BYTES_MIN];
-    (void)crypto_generichash(hash, sizeof(hash), (const uint8_t *)walk, sizeof(*walk), NULL, 0);
+    (void)crypto_generichash(hash, sizeof(hash), (const uint8_t *)walk, sizeof(*walk), nullptr, 0);
     memcpy(walk->token, hash, TOKEN_BYTES);
 }
 

@@ -111,7 +111,7 @@ int datagram_pack_numbers(msgpack_packer *packer, const uint64_t *numbers, size_
 void datagram_read_fixed(struct cursor *cursor, void *ret, size_t length)
 {
     const uint8_t *bytes = cursor_bytes(cursor, (struct cursor_range){length, length}, &length);
-    if (bytes != NULL)
+    if (bytes != nullptr)
         memcpy(ret, bytes, length);
 }
 

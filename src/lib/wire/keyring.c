@@ -38,16 +38,16 @@ static void hash_name(crypto_generichash_state *state, const char *name)
     (void)crypto_generichash_update(state, (const uint8_t *)name, length);
 }
 
-/* Derives a node's seed [SPEC K2] or, if `node` is NULL, the discovery key [SPEC K9]. */
+/* Derives a node's seed [SPEC K2] or, if `node` is nullptr, the discovery key [SPEC K9]. */
 static void derive_key(const struct keyring_config *config, uint8_t generation, const char *node,
                        uint8_t ret[static KEY_BYTES])
 {
-    const char *domain = node != NULL ? domain_seed : domain_discovery;
+    const char *domain = node != nullptr ? domain_seed : domain_discovery;
     crypto_generichash_state state;
     (void)crypto_generichash_init(&state, config->keys[generation], KEY_BYTES, KEY_BYTES);
     (void)crypto_generichash_update(&state, (const uint8_t *)domain, strlen(domain));
     hash_name(&state, config->cluster);
-    if (node != NULL)
+    if (node != nullptr)
         hash_name(&state, node);
     (void)crypto_generichash_final(&state, ret, KEY_BYTES);
     sodium_memzero(&state, sizeof(state));
@@ -164,7 +164,7 @@ int keyring_init(struct keyring *keyring, const struct keyring_config *config)
     }
     for (uint8_t g = 0; g < keyring->generations; g++) {
         keyring->key_id[g] = keyring_key_id(config->keys[g]);
-        derive_key(config, g, NULL, keyring->discovery[g]);
+        derive_key(config, g, nullptr, keyring->discovery[g]);
         if (derive_public(keyring, config, g) != 0 || !public_keys_differ(keyring, g) ||
             derive_pairs(keyring, g) != 0) {
             keyring_wipe(keyring);
@@ -234,7 +234,7 @@ void keyring_sign(const struct keyring *keyring, const struct keyring_message *m
     uint8_t bytes[DOMAIN_MAX + 4 + KEYRING_MESSAGE_MAX];
     size_t length = signed_bytes(keyring, message, bytes);
     ret->key_id = has_own_key(keyring, keyring->self) ? KEY_ID_OWN : keyring->key_id[0];
-    CHECK(crypto_sign_detached(ret->bytes, NULL, bytes, length, keyring->secret[0]) == 0);
+    CHECK(crypto_sign_detached(ret->bytes, nullptr, bytes, length, keyring->secret[0]) == 0);
 }
 
 bool keyring_verify(const struct keyring *keyring, uint8_t node,

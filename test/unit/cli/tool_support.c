@@ -21,12 +21,12 @@
 
 struct run run_tool_to(const char *const arguments[], const char *input, FILE *out)
 {
-    struct run run = {.out = NULL, .err = NULL};
+    struct run run = {.out = nullptr, .err = nullptr};
     char *argv[ARGUMENTS_MAX + 2] = {(char *)(uintptr_t)"vipgossip"};
     size_t size = 0;
     int argc = 1;
 
-    for (; arguments[argc - 1] != NULL; argc++) {
+    for (; arguments[argc - 1] != nullptr; argc++) {
         assert_true(argc <= ARGUMENTS_MAX);
         argv[argc] = (char *)(uintptr_t)arguments[argc - 1];
     }
@@ -44,7 +44,7 @@ struct run run_tool_to(const char *const arguments[], const char *input, FILE *o
 
 struct run run_tool(const char *const arguments[], const char *input)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
 
@@ -75,7 +75,7 @@ void directory_remove(const struct directory *directory)
     struct dirent *entry;
 
     assert_non_null(listing);
-    while ((entry = readdir(listing)) != NULL) {
+    while ((entry = readdir(listing)) != nullptr) {
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
             assert_int_equal(unlinkat(dirfd(listing), entry->d_name, 0), 0);
     }
@@ -100,7 +100,7 @@ static void serve(int listener, int request, const void *answer, size_t length)
     int client;
 
     (void)alarm(DAEMON_LIFE_S);
-    client = accept(listener, NULL, NULL);
+    client = accept(listener, nullptr, nullptr);
     while (client >= 0 && request >= 0 && read(client, &byte, 1) == 1 && byte != '\n') {
         if (write(request, &byte, 1) != 1)
             _exit(1);
@@ -156,7 +156,7 @@ struct path daemon_finish(struct daemon *daemon)
 
     while ((got = read(daemon->request, ret.text + used, sizeof(ret.text) - 1 - used)) > 0)
         used += (size_t)got;
-    assert_int_equal(waitpid(daemon->pid, NULL, 0), daemon->pid);
+    assert_int_equal(waitpid(daemon->pid, nullptr, 0), daemon->pid);
     (void)close(daemon->request);
     return ret;
 }
@@ -173,7 +173,7 @@ json_t *parse_facts(const char *text)
             *p = '"';
     }
     json = json_loads(copy, 0, &error);
-    if (json == NULL)
+    if (json == nullptr)
         fail_msg("%s in %s", error.text, copy);
     free(copy);
     return json;

@@ -17,8 +17,8 @@ struct run {
     char *err;
 };
 
-/* Runs vipgossip with `arguments` (NULL-terminated, without the program's name) and this standard
- * input. */
+/* Runs vipgossip with `arguments` (nullptr-terminated, without the program's name) and this
+ * standard input. */
 struct run run_tool(const char *const arguments[], const char *input);
 /* The same with its output on `out`. */
 struct run run_tool_to(const char *const arguments[], const char *input, FILE *out);

@@ -196,5 +196,5 @@ int main(void)
         cmocka_unit_test(test_a_new_standby_takes_over_as_fast_as_any),
         cmocka_unit_test(test_a_holder_that_stalled_before_the_standby_came_is_waited_for),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

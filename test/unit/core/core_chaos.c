@@ -27,7 +27,7 @@ static uint64_t draw(uint64_t below)
 static unsigned long env_number(const char *name, unsigned long otherwise)
 {
     const char *text = getenv(name);
-    return text == NULL ? otherwise : strtoul(text, NULL, 10);
+    return text == nullptr ? otherwise : strtoul(text, nullptr, 10);
 }
 
 static struct cluster *new_cluster(uint64_t seed, bool preempt)
@@ -43,8 +43,8 @@ static struct cluster *new_cluster(uint64_t seed, bool preempt)
     for (uint8_t node = 0; node < config.node_count; node++) {
         config.priority[node] = (uint8_t)(200 - 10 * node);
     }
-    config.trace = getenv("VG_SEED") != NULL ? stdout : NULL;
-    config.trace_members = config.trace != NULL;
+    config.trace = getenv("VG_SEED") != nullptr ? stdout : nullptr;
+    config.trace_members = config.trace != nullptr;
     struct cluster *cluster = cluster_new(&config);
     for (uint8_t node = 0; node < config.node_count; node++) {
         cluster_start(cluster, node);
@@ -176,7 +176,7 @@ static void test_after_any_faults_one_holds_and_all_agree(void **unused)
 {
     (void)unused;
     unsigned long first = env_number("VG_SEED", 1);
-    unsigned long runs = getenv("VG_SEED") != NULL ? 1 : env_number("VG_RUNS", 200);
+    unsigned long runs = getenv("VG_SEED") != nullptr ? 1 : env_number("VG_RUNS", 200);
     print_message("seeds %lu to %lu\n", first, first + runs - 1);
     for (unsigned long seed = first; seed < first + runs; seed++) {
         one_run(seed);
@@ -217,5 +217,5 @@ int main(void)
         cmocka_unit_test(test_after_any_faults_one_holds_and_all_agree),
         cmocka_unit_test(test_without_cuts_two_never_hold),
     };
-    return cmocka_run_group_tests_name("core_chaos", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_chaos", tests, nullptr, nullptr);
 }

@@ -435,5 +435,5 @@ int main(void)
         cmocka_unit_test(test_a_standby_waits_for_a_new_check_and_a_known_one_keeps_its_result),
         cmocka_unit_test(test_nothing_announces_a_new_address_before_the_router_could_reply),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -182,5 +182,5 @@ int main(void)
         cmocka_unit_test(test_node_after_node_in_any_order_is_safe_with_votes_too),
     };
 
-    return cmocka_run_group_tests_name("core_orders", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_orders", tests, nullptr, nullptr);
 }

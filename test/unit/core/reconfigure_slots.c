@@ -296,5 +296,5 @@ int main(void)
         cmocka_unit_test(test_an_empty_slot_of_a_check_passes_for_ever),
         cmocka_unit_test(test_a_node_that_is_new_may_hold_something_and_is_asked),
     };
-    return cmocka_run_group_tests_name("core_slots", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_slots", tests, nullptr, nullptr);
 }

@@ -398,5 +398,5 @@ int main(void)
         cmocka_unit_test(test_a_standby_in_fault_is_not_excused_by_a_node_without_a_container),
         cmocka_unit_test(test_a_witness_knows_that_the_holder_has_lost_the_gateway),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -269,5 +269,5 @@ int main(void)
         cmocka_unit_test(test_a_standby_without_the_role_is_missed_only_if_it_should_have_it),
         cmocka_unit_test(test_only_a_standby_that_was_just_ready_may_be_updating),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

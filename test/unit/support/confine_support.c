@@ -106,7 +106,7 @@ void confine_refused(void)
 
 static void execute(void)
 {
-    char *const arguments[] = {(char[]){"true"}, NULL};
+    char *const arguments[] = {(char[]){"true"}, nullptr};
 
     (void)execv("/bin/true", arguments);
 }
@@ -128,7 +128,7 @@ static void change_a_mode(void)
 
 static void mount_something(void)
 {
-    (void)mount("none", "/mnt", "tmpfs", 0, NULL);
+    (void)mount("none", "/mnt", "tmpfs", 0, nullptr);
 }
 
 static void kill_somebody(void)
@@ -143,12 +143,12 @@ static void kill_a_group(void)
 
 static void trace_somebody(void)
 {
-    (void)ptrace(PTRACE_SEIZE, 1, NULL, NULL);
+    (void)ptrace(PTRACE_SEIZE, 1, nullptr, nullptr);
 }
 
 static void write_to_somebody(void)
 {
-    struct iovec part = {NULL, 0};
+    struct iovec part = {nullptr, 0};
 
     (void)process_vm_writev(1, &part, 1, &part, 1, 0);
 }
@@ -180,7 +180,7 @@ static void change_user(void)
 
 static void change_capabilities(void)
 {
-    (void)syscall(SYS_capset, NULL, NULL);
+    (void)syscall(SYS_capset, nullptr, nullptr);
 }
 
 static void enter_namespace(void)
@@ -190,7 +190,7 @@ static void enter_namespace(void)
 
 static void load_a_program_into_the_kernel(void)
 {
-    (void)syscall(SYS_bpf, 0, NULL, 0);
+    (void)syscall(SYS_bpf, 0, nullptr, 0);
 }
 
 static void change_the_filter(void)

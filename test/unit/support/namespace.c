@@ -20,7 +20,7 @@ static bool write_file(const char *path, const char *text)
 {
     FILE *file = fopen(path, "we");
 
-    if (file == NULL)
+    if (file == nullptr)
         return false;
     const bool is_written = fputs(text, file) >= 0;
     return fclose(file) == 0 && is_written;
@@ -61,11 +61,11 @@ static bool reset_sysctls(void)
     struct sysctl one;
     char line[128];
 
-    if (file == NULL) {
+    if (file == nullptr) {
         perror(SYSCTLS);
         abort();
     }
-    while (is_done && fgets(line, sizeof line, file) != NULL)
+    while (is_done && fgets(line, sizeof line, file) != nullptr)
         if (line[0] != '#' && sscanf(line, "%7s %63s %15s", one.family, one.name, one.value) == 3)
             is_done = set_sysctl(&one, "all") && set_sysctl(&one, "default");
     (void)fclose(file);

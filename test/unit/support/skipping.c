@@ -18,5 +18,5 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_needs_a_moon)};
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -35,7 +35,7 @@ static void read_setting(const struct doctor *doctor, const char *key, char ret[
     if (doctor->status->container || !doctor_read_unit(doctor, text, sizeof(text)))
         return;
     (void)doctor_find_value(text, key, ret, VALUE_MAX);
-    (void)glob(doctor_locate(doctor, DROP_INS).text, GLOB_BRACE, NULL, &found);
+    (void)glob(doctor_locate(doctor, DROP_INS).text, GLOB_BRACE, nullptr, &found);
     for (size_t i = 0; i < found.gl_pathc; i++) {
         const char *path = found.gl_pathv[i] + strlen(doctor->root);
 
@@ -60,15 +60,15 @@ static bool find_user(const struct doctor *doctor, const char *name, struct pass
     FILE *file = fopen(doctor_locate(doctor, "/etc/passwd").text, "re");
     const struct passwd *entry;
 
-    if (file == NULL)
+    if (file == nullptr)
         return false;
     do {
         entry = fgetpwent(file);
-    } while (entry != NULL && strcmp(entry->pw_name, name) != 0);
-    if (entry != NULL)
+    } while (entry != nullptr && strcmp(entry->pw_name, name) != 0);
+    if (entry != nullptr)
         *ret = *entry;
     (void)fclose(file);
-    return entry != NULL;
+    return entry != nullptr;
 }
 
 bool doctor_unit_user(const struct doctor *doctor, struct passwd *ret)
@@ -101,7 +101,7 @@ static bool is_in_hidden_directory(const struct doctor *doctor, const char *path
     char value[VALUE_MAX];
 
     /* A bind mount may bring the file back. */
-    if (setting == NULL || has_setting(doctor, "BindPaths") ||
+    if (setting == nullptr || has_setting(doctor, "BindPaths") ||
         has_setting(doctor, "BindReadOnlyPaths"))
         return false;
     read_setting(doctor, setting, value);
@@ -115,7 +115,7 @@ bool doctor_is_hidden_by_unit(const struct doctor *doctor, const char *path,
     char target[PATH_MAX];
 
     return is_in_hidden_directory(doctor, path, why) ||
-           (realpath(path, target) != NULL && is_in_hidden_directory(doctor, target, why));
+           (realpath(path, target) != nullptr && is_in_hidden_directory(doctor, target, why));
 }
 
 /* --- permissions --- */
@@ -128,7 +128,7 @@ bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit)
         return false;
     /* With an ACL, the group bits are the most that any of its entries grants. */
     return (status.st_mode & (bit << 3)) == 0 ||
-           (getxattr(path, "system.posix_acl_access", NULL, 0) < 0 &&
+           (getxattr(path, "system.posix_acl_access", nullptr, 0) < 0 &&
             !privilege_is_member(user, status.st_gid, true));
 }
 
@@ -137,7 +137,8 @@ static bool has_closed_parent(const char *path, const struct passwd *user,
 {
     char parent[PATH_MAX];
 
-    for (const char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+    for (const char *slash = strchr(path + 1, '/'); slash != nullptr;
+         slash = strchr(slash + 1, '/')) {
         (void)snprintf(parent, sizeof(parent), "%.*s", (int)(slash - path), path);
         if (doctor_is_denied(parent, user, X_OK)) {
             (void)snprintf(why, DOCTOR_WHY_MAX, "%.100s is not accessible to user %.32s", parent,
@@ -153,7 +154,7 @@ bool doctor_is_closed(const char *path, const struct passwd *user, char why[stat
     char target[PATH_MAX];
 
     return has_closed_parent(path, user, why) ||
-           (realpath(path, target) != NULL && has_closed_parent(target, user, why));
+           (realpath(path, target) != nullptr && has_closed_parent(target, user, why));
 }
 
 const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
@@ -162,7 +163,8 @@ const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
     struct passwd user;
 
     if (!doctor_unit_user(doctor, &user))
-        return NULL;
-    return doctor_is_hidden_by_unit(doctor, path, why) || doctor_is_closed(path, &user, why) ? why
-                                                                                             : NULL;
+        return nullptr;
+    return doctor_is_hidden_by_unit(doctor, path, why) || doctor_is_closed(path, &user, why)
+               ? why
+               : nullptr;
 }

@@ -85,7 +85,7 @@ static bool say(const struct report *report, enum doctor_result result, const ch
 
     /* One script often has a section for each state. */
     if ((report->pass == PASS_FAILURES) != (result == DOCTOR_FAIL) ||
-        strstr(report->line->detail, finding.text) != NULL)
+        strstr(report->line->detail, finding.text) != nullptr)
         return false;
     doctor_say(report->line, is_lesser ? DOCTOR_FAIL : result, "%s", finding.text);
     return true;
@@ -166,7 +166,7 @@ static void say_program(const struct report *report, const char *subject,
 static void say_command(const struct report *report, const char *subject,
                         const struct conf_words *command, const char *user)
 {
-    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
+    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {nullptr};
 
     if (conf_arguments(&report->doctor->conf, command, arguments) > 0 && arguments[0][0] == '/')
         say_program(report, subject, arguments, user);
@@ -177,10 +177,10 @@ static void say_dropped_script(const struct report *report)
 {
     struct conf_dropped_script script;
 
-    if (report->doctor->file != NULL || !conf_environment_dropped_script(&script))
+    if (report->doctor->file != nullptr || !conf_environment_dropped_script(&script))
         return;
     if (script.path[0] != '\0')
-        say_program(report, script.variable, (const char *const[]){script.path, NULL}, "");
+        say_program(report, script.variable, (const char *const[]){script.path, nullptr}, "");
     else if (say(report, DOCTOR_WARN, script.variable,
                  "it is ignored, because it contains no path"))
         doctor_remedy(report->line, "Set %s to the full path of the script, or remove it",
@@ -196,15 +196,15 @@ static bool is_check_needed(const struct doctor *doctor, const struct conf_check
     return false;
 }
 
-/* Returns a VIP for which this node calls that notify section, or NULL. The addresses of a pool may
- * share a section. */
+/* Returns a VIP for which this node calls that notify section, or nullptr. The addresses of a pool
+ * may share a section. */
 static const struct conf_vip *find_notified_vip(const struct doctor *doctor, unsigned notify)
 {
     EACH_CONF_VIP (vip, doctor)
         if (notify >= vip->notify_first && notify - vip->notify_first < vip->notify_count &&
             doctor_is_candidate(doctor, vip))
             return vip;
-    return NULL;
+    return nullptr;
 }
 
 static void say_each_command(const struct report *report)
@@ -223,7 +223,7 @@ static void say_each_command(const struct report *report)
         const struct conf_notify *notify = &conf->notifies[i];
         const struct conf_vip *vip = find_notified_vip(report->doctor, i);
 
-        if (vip != NULL)
+        if (vip != nullptr)
             say_command(report, advice_format("notify of VIP %s", vip->name).text, &notify->exec,
                         conf_word(conf, &notify->user, 0));
     }

@@ -73,7 +73,7 @@ static void check_socket(const struct doctor *doctor, const char *subject, const
             doctor_remedy(line, "Recreate the container with '-v %s:%s'", path, path);
         else
             doctor_remedy(line, "Start the service that provides it, or correct the path");
-    } else if (why != NULL) {
+    } else if (why != nullptr) {
         doctor_say(line, doctor->status->is_known ? DOCTOR_WARN : DOCTOR_FAIL,
                    "%s: vipgossipd cannot reach %s: %s", subject, path, why);
         if (strncmp(path, "/run/", strlen("/run/")) == 0)
@@ -91,7 +91,7 @@ static void check_socket(const struct doctor *doctor, const char *subject, const
 static bool is_in_configuration_directory(const char *path)
 {
     return strncmp(path, CONFIGURATION_DIRECTORY, strlen(CONFIGURATION_DIRECTORY)) == 0 &&
-           strchr(path + strlen(CONFIGURATION_DIRECTORY), '/') == NULL;
+           strchr(path + strlen(CONFIGURATION_DIRECTORY), '/') == nullptr;
 }
 
 static void check_certificate(const struct doctor *doctor, const char *subject, const char *path,
@@ -112,16 +112,17 @@ static void check_certificate(const struct doctor *doctor, const char *subject, 
     }
     const char *hidden = doctor_why_hidden(doctor, path, text);
 
-    if (hidden == NULL && (!doctor_unit_user(doctor, &user) || file_mode_allows(&status, &user, 4)))
+    if (hidden == nullptr &&
+        (!doctor_unit_user(doctor, &user) || file_mode_allows(&status, &user, 4)))
         return;
     doctor_say(line, DOCTOR_FAIL, CANNOT_READ, subject, path,
-               hidden != NULL ? hidden : "permission denied for user " DOCTOR_UNIT_USER);
+               hidden != nullptr ? hidden : "permission denied for user " DOCTOR_UNIT_USER);
     if (!is_in_configuration_directory(path))
         doctor_remedy(line,
                       "Run 'install -m 640 -g " DOCTOR_UNIT_USER " %s " CONFIGURATION_DIRECTORY
                       "', and configure that copy",
                       path);
-    else if (hidden != NULL)
+    else if (hidden != nullptr)
         doctor_remedy(line, "Put the file itself there, not a link, and let user " DOCTOR_UNIT_USER
                             " enter " CONFIGURATION_DIRECTORY);
     else
@@ -178,26 +179,26 @@ static const struct conf_check *find_check(const struct doctor *doctor, const ch
 {
     const int check = doctor->has_conf ? conf_check_index(&doctor->conf, name) : -1;
 
-    return check >= 0 ? &doctor->conf.checks[check] : NULL;
+    return check >= 0 ? &doctor->conf.checks[check] : nullptr;
 }
 
 /* Returns whether the checked process runs, although the daemon cannot see it. */
 static bool is_hidden_process(const struct doctor *doctor, const struct conf_check *check)
 {
-    const char *name = check != NULL && check->kind == CONF_CHECK_PROCESS
+    const char *name = check != nullptr && check->kind == CONF_CHECK_PROCESS
                            ? conf_word(&doctor->conf, &check->target, 0)
                            : "/";
 
     return name[0] != '/' && doctor_find_process(doctor, name) != 0;
 }
 
-/* Returns NAME from "killall -0 NAME" or "pkill -0 NAME", and NULL for any other command. */
+/* Returns NAME from "killall -0 NAME" or "pkill -0 NAME", and nullptr for any other command. */
 static const char *find_target_in_command(const struct conf *conf, const struct conf_words *words)
 {
     const char *program = basename(conf_word(conf, words, 0));
 
     if (words->count < 3 || (strcmp(program, "killall") != 0 && strcmp(program, "pkill") != 0))
-        return NULL;
+        return nullptr;
     return conf_word(conf, words, words->count - 1U);
 }
 
@@ -207,31 +208,34 @@ static bool find_target_in_message(const struct doctor *doctor, const char *deta
                                    char ret[static PROCESS_NAME_TEXT])
 {
     const char *end = strstr(detail, "): " NOT_PERMITTED);
-    const char *pid = end != NULL ? memrchr(detail, '(', (size_t)(end - detail)) : NULL;
-    const char *blank = pid != NULL ? memrchr(detail, ' ', (size_t)(pid - detail)) : NULL;
+    const char *pid = end != nullptr ? memrchr(detail, '(', (size_t)(end - detail)) : nullptr;
+    const char *blank = pid != nullptr ? memrchr(detail, ' ', (size_t)(pid - detail)) : nullptr;
 
-    if (blank == NULL)
+    if (blank == nullptr)
         return false;
     (void)snprintf(ret, PROCESS_NAME_TEXT, "%.*s", (int)(pid - blank - 1), blank + 1);
     return ret[0] != '\0' && doctor_find_process(doctor, ret) != 0;
 }
 
 /* Returns the name of the process that the check was not allowed to signal, or "NAME" if that name
- * is unknown. Returns NULL if the check has failed for another reason. The result may be `text`. */
+ * is unknown. Returns nullptr if the check has failed for another reason. The result may be `text`.
+ */
 static const char *find_signalled_process(const struct doctor *doctor,
                                           const struct conf_check *check, const char *detail,
                                           char text[static PROCESS_NAME_TEXT])
 {
-    if (check == NULL || check->kind != CONF_CHECK_EXEC || strstr(detail, NOT_PERMITTED) == NULL)
-        return NULL;
+    if (check == nullptr || check->kind != CONF_CHECK_EXEC ||
+        strstr(detail, NOT_PERMITTED) == nullptr)
+        return nullptr;
     const char *target = find_target_in_command(&doctor->conf, &check->target);
 
-    if (target != NULL)
+    if (target != nullptr)
         return target;
     if (find_target_in_message(doctor, detail, text))
         return text;
     /* The messages of kill, pkill and BusyBox's killall have a PID, but no name. */
-    return strstr(detail, "kill: ") != NULL || strstr(detail, "killall: ") != NULL ? "NAME" : NULL;
+    return strstr(detail, "kill: ") != nullptr || strstr(detail, "killall: ") != nullptr ? "NAME"
+                                                                                         : nullptr;
 }
 
 /* Adds causes of a failed check that are visible only on this host. The status reports the failure
@@ -246,12 +250,12 @@ static void say_failed(const struct doctor *doctor, const struct snapshot_check 
     char subject[CONF_NAME_MAX + 8];
 
     (void)snprintf(subject, sizeof(subject), "check %s", item->name);
-    if (check != NULL && strncmp(detail, IPC_DETAIL_DENIED, strlen(IPC_DETAIL_DENIED)) == 0) {
+    if (check != nullptr && strncmp(detail, IPC_DETAIL_DENIED, strlen(IPC_DETAIL_DENIED)) == 0) {
         const struct conf_words *socket =
             check->kind == CONF_CHECK_DOCKER ? &check->target : &check->socket;
 
         say_denied(doctor, subject, conf_word(&doctor->conf, socket, 0), line);
-    } else if (signalled != NULL) {
+    } else if (signalled != nullptr) {
         doctor_say(
             line, DOCTOR_FAIL,
             "%s failed: %s: checks run unprivileged, and cannot signal other users' processes",

@@ -121,7 +121,7 @@ static bool record(struct runnable *result, const struct executed_file *file,
     result->is_runner = file->is_runner;
     (void)snprintf(result->file, sizeof(result->file), "%s", file->path);
     (void)snprintf(result->script, sizeof(result->script), "%s",
-                   file->script != NULL ? file->script : "");
+                   file->script != nullptr ? file->script : "");
     return false;
 }
 
@@ -142,8 +142,8 @@ static bool visit_use(void *arg, const struct executed_file *file)
 /* Any other file may be a draft, which the service will never read. */
 static bool is_conf_in_use(const struct doctor *doctor)
 {
-    return doctor->file != NULL && (strcmp(doctor->file, CONF_FILE_DEFAULT) == 0 ||
-                                    snapshot_equals(doctor->status->config_file, doctor->file));
+    return doctor->file != nullptr && (strcmp(doctor->file, CONF_FILE_DEFAULT) == 0 ||
+                                       snapshot_equals(doctor->status->config_file, doctor->file));
 }
 
 /* Applies the tests of the scripts' service. Returns true if that would start the program. */
@@ -152,7 +152,7 @@ static bool is_accepted(struct inquiry *inquiry, const char *const *arguments)
     const struct doctor *doctor = inquiry->doctor;
     struct runnable *result = inquiry->result;
 
-    if (is_conf_in_use(doctor) && !protection_check_path(doctor->file, NULL, result->exposed)) {
+    if (is_conf_in_use(doctor) && !protection_check_path(doctor->file, nullptr, result->exposed)) {
         result->obstacle = RUNNABLE_CONF_EXPOSED;
         return false;
     }
@@ -172,7 +172,7 @@ void runnable_judge(const struct doctor *doctor, const char *const *arguments, c
     if (inquiry.is_delegated) {
         const struct passwd *entry = getpwnam(user);
 
-        if (entry == NULL) {
+        if (entry == nullptr) {
             ret->obstacle = RUNNABLE_NO_USER;
             return;
         }

@@ -32,7 +32,7 @@ struct runnable {
     gid_t gid;
 };
 
-/* Judges a command, which ends with NULL. `user` is "" if it has none. Reports only obstacles that
- * are certain. */
+/* Judges a command, which ends with nullptr. `user` is "" if it has none. Reports only obstacles
+ * that are certain. */
 void runnable_judge(const struct doctor *doctor, const char *const *arguments, const char *user,
                     struct runnable *ret);

@@ -37,7 +37,7 @@ static struct word quote(const char *text)
 
     for (; *text != '\0'; text++) {
         const bool is_plain =
-            (unsigned char)*text > ASCII_MAX || strchr(PLAIN_BYTES, *text) != NULL;
+            (unsigned char)*text > ASCII_MAX || strchr(PLAIN_BYTES, *text) != nullptr;
 
         (void)buffer_append_whole(ret.text, sizeof(ret.text), "%s%c", is_plain ? "" : "\\", *text);
     }
@@ -72,13 +72,13 @@ struct runners {
 static void add_runner(const struct doctor *doctor, const char *user, struct runners *runners)
 {
     struct passwd checker;
-    const struct passwd *entry = NULL;
+    const struct passwd *entry = nullptr;
 
     if (user[0] != '\0')
         entry = getpwnam(user);
     else if (doctor_checker_user(doctor, &checker))
         entry = &checker;
-    if (entry == NULL || entry->pw_uid == 0)
+    if (entry == nullptr || entry->pw_uid == 0)
         return;
     if (runners->gid == 0)
         runners->gid = entry->pw_gid;
@@ -142,8 +142,8 @@ static struct advice_text choose_permissions(const char *path, gid_t gid)
     if (is_public(path))
         return advice_format("-m 755");
     const struct group *group = getgrgid(gid);
-    return group != NULL ? advice_format("-m 750 -g %s", quote(group->gr_name).text)
-                         : advice_format("-m 750 -g %u", (unsigned)gid);
+    return group != nullptr ? advice_format("-m 750 -g %s", quote(group->gr_name).text)
+                            : advice_format("-m 750 -g %u", (unsigned)gid);
 }
 
 /* A reload would end the warning about a notify script, but not repeat its call. */
@@ -159,11 +159,11 @@ static bool is_replaceable(const struct doctor *doctor, const char *path)
     char string[PATH_MAX + 2];
 
     (void)snprintf(string, sizeof(string), "\"%s\"", path);
-    return doctor->file != NULL && strpbrk(path, SED_BYTES) == NULL &&
+    return doctor->file != nullptr && strpbrk(path, SED_BYTES) == nullptr &&
            doctor_file_mentions(doctor, doctor->file, string);
 }
 
-/* `edit` is a command to run on the copy, or NULL. */
+/* `edit` is a command to run on the copy, or nullptr. */
 static struct word advise_copy(const struct doctor *doctor, const struct runnable *verdict,
                                const char *edit)
 {
@@ -176,14 +176,14 @@ static struct word advise_copy(const struct doctor *doctor, const struct runnabl
     if (runners.are_several && !is_public(path)) {
         (void)buffer_append(ret.text, sizeof(ret.text),
                             "give each user that runs %s a copy in " COPIES, path);
-        if (edit != NULL)
+        if (edit != nullptr)
             (void)buffer_append(ret.text, sizeof(ret.text), ", run '%s FILE' on each", edit);
         (void)buffer_append(ret.text, sizeof(ret.text), ", and configure those copies");
         return ret;
     }
     (void)buffer_append(ret.text, sizeof(ret.text), "run 'install %s -D %s %s",
                         choose_permissions(path, runners.gid).text, from.text, to.text);
-    if (edit != NULL)
+    if (edit != nullptr)
         (void)buffer_append(ret.text, sizeof(ret.text), " && %s %s", edit, to.text);
     if (is_replaceable(doctor, path))
         (void)buffer_append(
@@ -226,7 +226,7 @@ static void advise_other_place(const struct doctor *doctor, const struct runnabl
         doctor_remedy(line, "Mount %s from a file that every user may read and execute",
                       verdict->file);
     else
-        doctor_remedy(line, "%s", capitalize(advise_copy(doctor, verdict, NULL)).text);
+        doctor_remedy(line, "%s", capitalize(advise_copy(doctor, verdict, nullptr)).text);
 }
 
 /* --- repairing it in place --- */
@@ -242,7 +242,7 @@ static bool advise_protection(const char *path, uid_t trusted, struct doctor_lin
         return false;
     if (status.st_uid == 0 || status.st_uid == trusted)
         doctor_remedy(line, "Run 'chmod go-w %s'", word.text);
-    else if (own != NULL && status.st_uid == own->pw_uid) /* the daemon must keep its access */
+    else if (own != nullptr && status.st_uid == own->pw_uid) /* the daemon must keep its access */
         doctor_remedy(line, "Run 'chown root:" CONF_USER " %s && chmod g+rX,go-w %s'", word.text,
                       word.text);
     else
@@ -292,7 +292,7 @@ static void advise_for_missing(const struct doctor *doctor, const struct runnabl
     if (verdict->script[0] == '\0')
         doctor_remedy(line, "Install %s, or correct or remove it in the configuration",
                       verdict->file);
-    else if (strchr(verdict->file, '\r') != NULL)
+    else if (strchr(verdict->file, '\r') != nullptr)
         advise_edit(doctor, verdict, "To remove its Windows line endings", "\"s/\\r$//\"", line);
     else
         doctor_remedy(line, "Install %s, or %s", verdict->file,

@@ -48,7 +48,7 @@ static bool may_need_bash(const char *text)
                                         "function ", "declare ", "pipefail"};
 
     for (size_t i = 0; i < ARRAY_SIZE(signs); i++)
-        if (strstr(text, signs[i]) != NULL)
+        if (strstr(text, signs[i]) != nullptr)
             return true;
     return false;
 }

@@ -19,7 +19,7 @@ struct arena_block {
 
 void arena_clear(struct arena *arena)
 {
-    while (arena->blocks != NULL) {
+    while (arena->blocks != nullptr) {
         struct arena_block *next = arena->blocks->next;
         free(arena->blocks);
         arena->blocks = next;
@@ -30,11 +30,11 @@ void arena_clear(struct arena *arena)
 static bool arena_grow(struct arena *arena, size_t size)
 {
     const size_t wanted = size > BLOCK_BYTES ? size : BLOCK_BYTES;
-    struct arena_block *block = NULL;
+    struct arena_block *block = nullptr;
 
     if (wanted <= ARENA_BYTES_MAX - arena->size)
         block = calloc(1, sizeof(*block) + wanted);
-    if (block == NULL) {
+    if (block == nullptr) {
         arena->is_full = true;
         return false;
     }
@@ -51,11 +51,11 @@ void *arena_alloc(struct arena *arena, size_t size)
 
     if (size > ARENA_BYTES_MAX) {
         arena->is_full = true;
-        return NULL;
+        return nullptr;
     }
-    if ((arena->blocks == NULL || arena->blocks->size - arena->blocks->used < rounded) &&
+    if ((arena->blocks == nullptr || arena->blocks->size - arena->blocks->used < rounded) &&
         !arena_grow(arena, rounded))
-        return NULL;
+        return nullptr;
     void *ret = arena->blocks->bytes + arena->blocks->used;
     arena->blocks->used += rounded;
     return ret;
@@ -65,7 +65,7 @@ const char *arena_text(struct arena *arena, const char *text, size_t length)
 {
     char *ret = arena_alloc(arena, length + 1);
 
-    if (ret == NULL)
+    if (ret == nullptr)
         return "";
     memcpy(ret, text, length);
     ret[length] = '\0';
@@ -77,10 +77,10 @@ const char *arena_format(struct arena *arena, const char *format, ...)
     va_list arguments;
 
     va_start(arguments, format);
-    const int length = vsnprintf(NULL, 0, format, arguments);
+    const int length = vsnprintf(nullptr, 0, format, arguments);
     va_end(arguments);
-    char *ret = length >= 0 ? arena_alloc(arena, (size_t)length + 1) : NULL;
-    if (ret == NULL)
+    char *ret = length >= 0 ? arena_alloc(arena, (size_t)length + 1) : nullptr;
+    if (ret == nullptr)
         return "";
     va_start(arguments, format);
     (void)vsnprintf(ret, (size_t)length + 1, format, arguments);

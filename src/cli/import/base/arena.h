@@ -20,7 +20,8 @@ struct arena {
 /* Frees everything; the arena may be used again. */
 void arena_clear(struct arena *arena);
 
-/* Returns zeroed memory, aligned for any type. On failure returns NULL and sets arena->is_full. */
+/* Returns zeroed memory, aligned for any type. On failure returns nullptr and sets arena->is_full.
+ */
 void *arena_alloc(struct arena *arena, size_t size);
 
 /* Returns a NUL-terminated copy of the text. On failure returns "" and sets arena->is_full. */

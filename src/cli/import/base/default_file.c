@@ -37,9 +37,9 @@ static void search_strings(const char *bytes, size_t size, char ret[static PATH_
     const char *end = bytes + size;
 
     for (const char *hit = bytes;
-         (hit = memmem(hit, (size_t)(end - hit), FILE_NAME, sizeof(FILE_NAME))) != NULL; hit++) {
+         (hit = memmem(hit, (size_t)(end - hit), FILE_NAME, sizeof(FILE_NAME))) != nullptr; hit++) {
         const char *before = memrchr(bytes, '\0', (size_t)(hit - bytes));
-        const char *text = before != NULL ? before + 1 : bytes;
+        const char *text = before != nullptr ? before + 1 : bytes;
 
         if (text < hit && text[0] == '/' && strcmp(text, DEFAULT_FILE_USUAL) != 0 &&
             strlen(text) < PATH_MAX)
@@ -57,7 +57,7 @@ static bool search_program(const char *path, char ret[static PATH_MAX])
     if (fd < 0)
         return false;
     const size_t size = fstat(fd, &status) == 0 ? (size_t)status.st_size : 0;
-    void *bytes = mmap(NULL, size, PROT_READ, MAP_PRIVATE, fd, 0);
+    void *bytes = mmap(nullptr, size, PROT_READ, MAP_PRIVATE, fd, 0);
 
     (void)close(fd);
     if (bytes != MAP_FAILED) {
@@ -95,7 +95,7 @@ static const char *find_first_with_content(const char *root)
 void default_file_find(const char *root, const char *program, char ret[static PATH_MAX])
 {
     ret[0] = '\0';
-    if (program == NULL || !search_program(program, ret))
+    if (program == nullptr || !search_program(program, ret))
         search_installed(root, ret);
     if (ret[0] == '\0' || find_size(root, ret) < 0)
         (void)snprintf(ret, PATH_MAX, "%s", find_first_with_content(root));

@@ -23,11 +23,11 @@
 
 const char *source_clean(struct arena *arena, const char *bytes)
 {
-    const char line_end = strchr(bytes, '\n') != NULL ? '\n' : '\r';
+    const char line_end = strchr(bytes, '\n') != nullptr ? '\n' : '\r';
     char *ret = arena_alloc(arena, strlen(bytes) + 1);
     bool is_quoted = false;
 
-    if (ret == NULL)
+    if (ret == nullptr)
         return "";
     for (char *end = ret; *bytes != '\0'; end++) {
         uint32_t code;
@@ -65,30 +65,30 @@ const char *source_find_misprint(struct arena *arena, const char *line, unsigned
                                 (unsigned char)*at);
         if (*at == quote)
             quote = '\0';
-        else if (quote == '\0' && strchr("\"'", *at) != NULL && strchr(at + 1, *at) != NULL)
+        else if (quote == '\0' && strchr("\"'", *at) != nullptr && strchr(at + 1, *at) != nullptr)
             quote = *at;
         memcpy(character, at, length);
         const bool begins_option =
             at > line && at[-1] == ' ' && isalnum((unsigned char)at[length]) != 0;
 
-        if ((quote == '\0' || begins_option) && strstr(TYPOGRAPHIC_DASHES, character) != NULL)
+        if ((quote == '\0' || begins_option) && strstr(TYPOGRAPHIC_DASHES, character) != nullptr)
             return arena_format(arena, "%s is a typographic dash; replace it with -", character);
-        if (quote == '\0' && strstr(TYPOGRAPHIC_QUOTES, character) != NULL)
+        if (quote == '\0' && strstr(TYPOGRAPHIC_QUOTES, character) != nullptr)
             return arena_format(arena, "%s is a typographic quote; replace it with \"", character);
         if (quote == '\0' && conf_is_invisible(code))
             return arena_format(arena, "U+%04X is an invisible character; delete it", code);
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *source_read_stream(struct arena *arena, FILE *stream, const char **ret_error)
 {
     char *bytes = calloc(1, SOURCE_BYTES_MAX + 2);
-    const char *ret = NULL;
+    const char *ret = nullptr;
 
     *ret_error = "out of memory";
-    if (bytes == NULL)
-        return NULL;
+    if (bytes == nullptr)
+        return nullptr;
     const size_t length = fread(bytes, 1, SOURCE_BYTES_MAX + 1, stream);
     if (ferror(stream) != 0)
         *ret_error = arena_format(arena, "cannot read the file: %s", strerror(errno));
@@ -96,15 +96,15 @@ const char *source_read_stream(struct arena *arena, FILE *stream, const char **r
         *ret_error = SOURCE_TOO_LARGE;
     else if (conf_is_utf16(bytes, length))
         *ret_error = "the file is in UTF-16; save it as UTF-8";
-    else if (memchr(bytes, '\0', length) != NULL)
+    else if (memchr(bytes, '\0', length) != nullptr)
         *ret_error = "not a text file";
     else
         ret = arena_text(arena, bytes + utf8_bom_length(bytes), length - utf8_bom_length(bytes));
     free(bytes);
-    return arena->is_full ? NULL : ret;
+    return arena->is_full ? nullptr : ret;
 }
 
-/* Returns why the open file is neither a regular file nor a pipe that can be read, or NULL. */
+/* Returns why the open file is neither a regular file nor a pipe that can be read, or nullptr. */
 static const char *prepare_source(struct arena *arena, int fd, const char *path)
 {
     struct stat status;
@@ -114,29 +114,30 @@ static const char *prepare_source(struct arena *arena, int fd, const char *path)
     if (S_ISDIR(status.st_mode))
         return arena_format(arena, "is a directory; pass a file, such as %s/keepalived.conf", path);
     if (!S_ISFIFO(status.st_mode))
-        return S_ISREG(status.st_mode) ? NULL : "not a regular file or a pipe";
+        return S_ISREG(status.st_mode) ? nullptr : "not a regular file or a pipe";
     if (fcntl(fd, F_SETFL, O_RDONLY) < 0)
         return arena_format(arena, "cannot read the pipe: %s", strerror(errno));
     /* Wait for the writer of a named pipe. Without one, the pipe reads as empty. */
     (void)poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, PIPE_WAIT_MS);
-    return NULL;
+    return nullptr;
 }
 
 const char *source_read(struct arena *arena, const char *path, const char **ret_error)
 {
     /* Without O_NONBLOCK open() would wait for ever on a pipe without a writer. */
     const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-    FILE *stream = fd >= 0 ? fdopen(fd, "r") : NULL;
+    FILE *stream = fd >= 0 ? fdopen(fd, "r") : nullptr;
 
-    if (stream == NULL) {
+    if (stream == nullptr) {
         *ret_error = arena_format(arena, "cannot open the file: %s%s", strerror(errno),
                                   errno == EACCES ? "; run as root" : "");
         if (fd >= 0)
             (void)close(fd);
-        return NULL;
+        return nullptr;
     }
     *ret_error = prepare_source(arena, fd, path);
-    const char *ret = *ret_error == NULL ? source_read_stream(arena, stream, ret_error) : NULL;
+    const char *ret =
+        *ret_error == nullptr ? source_read_stream(arena, stream, ret_error) : nullptr;
 
     (void)fclose(stream);
     return ret;
@@ -150,10 +151,10 @@ const char *include_pattern(const char *line)
     const char *at = line + strlen(word);
 
     if (strncmp(line, word, strlen(word)) != 0)
-        return NULL;
-    at += *at != '\0' && strchr("rmwba", *at) != NULL ? 1 : 0;
-    if (strchr(" \t", *at) == NULL || *at == '\0')
-        return NULL;
+        return nullptr;
+    at += *at != '\0' && strchr("rmwba", *at) != nullptr ? 1 : 0;
+    if (strchr(" \t", *at) == nullptr || *at == '\0')
+        return nullptr;
     return at + strspn(at, " \t");
 }
 
@@ -163,8 +164,8 @@ const char *include_directory(struct arena *arena, const char *path)
     struct stat status;
 
     if (stat(path, &status) < 0 || !S_ISREG(status.st_mode))
-        return NULL;
-    if (slash == NULL)
+        return nullptr;
+    if (slash == nullptr)
         return ".";
     return arena_text(arena, path, slash == path ? 1 : (size_t)(slash - path));
 }
@@ -173,7 +174,7 @@ static void add_matches(struct arena *arena, const char *pattern, struct include
 {
     glob_t found;
 
-    if (glob(pattern, GLOB_BRACE, NULL, &found) != 0)
+    if (glob(pattern, GLOB_BRACE, nullptr, &found) != 0)
         return;
     ret->is_too_many = found.gl_pathc > INCLUDE_FILES_MAX;
     for (size_t i = 0; i < found.gl_pathc && ret->count < INCLUDE_FILES_MAX; i++)
@@ -189,7 +190,7 @@ static void find_copy(struct arena *arena, const char *directory, const char *be
     char *flat = arena_alloc(arena, strlen(below) + 1);
 
     add_matches(arena, arena_format(arena, "%s/%s", directory, below), ret);
-    if (ret->count > 0 || flat == NULL || strchr(below, '/') == NULL)
+    if (ret->count > 0 || flat == nullptr || strchr(below, '/') == nullptr)
         return;
     for (size_t i = 0; below[i] != '\0'; i++)
         flat[i] = below[i] == '/' ? '-' : below[i];
@@ -220,9 +221,9 @@ void include_find(struct arena *arena, const struct include_base *base, const ch
 
     ret->count = 0;
     ret->is_too_many = include_count_choices(path) > INCLUDE_FILES_MAX;
-    if (base->directory == NULL || ret->is_too_many)
+    if (base->directory == nullptr || ret->is_too_many)
         return;
-    if (base->root != NULL) {
+    if (base->root != nullptr) {
         add_matches(arena,
                     path[0] == '/' ? arena_format(arena, "%s%s", base->root, path)
                                    : arena_format(arena, "%s/%s", base->directory, path),

@@ -9,8 +9,8 @@
 #define SOURCE_BYTES_MAX (1024U * 1024)
 #define SOURCE_TOO_LARGE "the file is larger than 1 MiB"
 
-/* Reads a file, or a pipe until it is closed. Returns its bytes without a byte order mark, or NULL
- * with a message in `ret_error`. Both belong to the arena. */
+/* Reads a file, or a pipe until it is closed. Returns its bytes without a byte order mark, or
+ * nullptr with a message in `ret_error`. Both belong to the arena. */
 const char *source_read(struct arena *arena, const char *path, const char **ret_error);
 
 /* Like source_read(), for an open stream. The caller closes the stream. */
@@ -20,8 +20,8 @@ const char *source_read_stream(struct arena *arena, FILE *stream, const char **r
 const char *source_clean(struct arena *arena, const char *bytes);
 
 /* Describes the first character that a word processor or another encoding has put into the first
- * `words` words of `line`, with the fix, or returns NULL. Text in quotes may be any UTF-8. A remark
- * that begins with // is skipped. */
+ * `words` words of `line`, with the fix, or returns nullptr. Text in quotes may be any UTF-8. A
+ * remark that begins with // is skipped. */
 const char *source_find_misprint(struct arena *arena, const char *line, unsigned words);
 
 #define INCLUDE_FILES_MAX 256
@@ -34,8 +34,8 @@ struct include_files {
 
 /* Where included files are searched. */
 struct include_base {
-    const char *directory; /* of the including file; NULL for a pipe */
-    const char *root;      /* precedes an absolute path; NULL: the files may be copies */
+    const char *directory; /* of the including file; nullptr for a pipe */
+    const char *root;      /* precedes an absolute path; nullptr: the files may be copies */
 };
 
 /* A list of the files that a configuration has included. */
@@ -44,10 +44,10 @@ struct included {
     const struct included *next;
 };
 
-/* Returns the argument of `include` or one of its variants, or NULL for any other line. */
+/* Returns the argument of `include` or one of its variants, or nullptr for any other line. */
 const char *include_pattern(const char *line);
 
-/* Returns the directory in which the includes of `path` are searched, or NULL for a pipe. */
+/* Returns the directory in which the includes of `path` are searched, or nullptr for a pipe. */
 const char *include_directory(struct arena *arena, const char *path);
 
 /* Returns about how many names the braces in `pattern` stand for, and stops past the limit. */

@@ -22,7 +22,7 @@ static bool is_beside_default_file(const char *path)
 {
     char file[PATH_MAX];
 
-    default_file_find("", NULL, file);
+    default_file_find("", nullptr, file);
     return strncmp(path, file, (size_t)(basename(file) - file)) == 0;
 }
 
@@ -30,7 +30,7 @@ bool local_is_keepalived_path(const char *path)
 {
     char real[PATH_MAX];
 
-    return realpath(path, real) != NULL &&
+    return realpath(path, real) != nullptr &&
            (strncmp(real, DEFAULT_FILE_DIRECTORY, strlen(DEFAULT_FILE_DIRECTORY)) == 0 ||
             is_beside_default_file(real));
 }
@@ -48,8 +48,8 @@ static bool read_address(struct arena *arena, const struct ifaddrs *one, struct 
 {
     struct conf_address ip, mask;
 
-    if (one->ifa_addr == NULL || one->ifa_netmask == NULL || !endpoint_read(one->ifa_addr, &ip) ||
-        !endpoint_read(one->ifa_netmask, &mask) ||
+    if (one->ifa_addr == nullptr || one->ifa_netmask == nullptr ||
+        !endpoint_read(one->ifa_addr, &ip) || !endpoint_read(one->ifa_netmask, &mask) ||
         !value_address(arena, CONF_ADDRESS_STRING(&ip), ret))
         return false;
     for (size_t i = 0; i < sizeof(mask.bytes); i++)
@@ -59,15 +59,15 @@ static bool read_address(struct arena *arena, const struct ifaddrs *one, struct 
 
 const struct local_address *local_addresses(struct arena *arena)
 {
-    const struct local_address *ret = NULL;
-    struct ifaddrs *all = NULL;
+    const struct local_address *ret = nullptr;
+    struct ifaddrs *all = nullptr;
 
     if (getifaddrs(&all) < 0)
-        return NULL;
-    for (const struct ifaddrs *one = all; one != NULL; one = one->ifa_next) {
+        return nullptr;
+    for (const struct ifaddrs *one = all; one != nullptr; one = one->ifa_next) {
         struct local_address *address = arena_alloc(arena, sizeof(*address));
 
-        if (address == NULL || !read_address(arena, one, &address->value))
+        if (address == nullptr || !read_address(arena, one, &address->value))
             continue;
         /* An IPv4 address is listed under its label, such as eth0:1. */
         address->interface = arena_text(arena, one->ifa_name, strcspn(one->ifa_name, ":"));
@@ -94,15 +94,15 @@ const char *local_find_program(struct arena *arena, const char *path)
     static const char *const directories[] = {"/usr/local/sbin", "/usr/local/bin", "/usr/sbin",
                                               "/usr/bin",        "/sbin",          "/bin"};
 
-    if (strchr(path, '/') != NULL)
-        return path[0] != '/' || is_missing(path) ? NULL : path;
+    if (strchr(path, '/') != nullptr)
+        return path[0] != '/' || is_missing(path) ? nullptr : path;
     for (size_t i = 0; i < ARRAY_SIZE(directories); i++) {
         const char *ret = arena_format(arena, "%s/%s", directories[i], path);
 
         if (!is_missing(ret))
             return ret;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool local_lacks_interpreter(const char *path)
@@ -118,7 +118,7 @@ static bool is_permitted(const struct stat *status, unsigned bit)
 {
     const struct passwd *own = getpwnam(CONF_USER);
 
-    return own != NULL ? file_mode_allows(status, own, bit) : (status->st_mode & bit) != 0;
+    return own != nullptr ? file_mode_allows(status, own, bit) : (status->st_mode & bit) != 0;
 }
 
 static bool is_in_private_directory(const char *path)
@@ -126,12 +126,12 @@ static bool is_in_private_directory(const char *path)
     char parent[PATH_MAX];
     struct stat status;
 
-    for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+    for (const char *slash = strchr(path, '/'); slash != nullptr; slash = strchr(slash + 1, '/')) {
         (void)snprintf(parent, sizeof(parent), "%.*s/", (int)(slash - path), path);
         if (stat(parent, &status) == 0 && !is_permitted(&status, X_OK))
             return true;
     }
-    return script_find_hiding_setting(path) != NULL;
+    return script_find_hiding_setting(path) != nullptr;
 }
 
 enum local_access local_find_access(const char *path)
@@ -141,7 +141,7 @@ enum local_access local_find_access(const char *path)
 
     if (is_in_private_directory(path))
         return LOCAL_PRIVATE;
-    if (realpath(path, target) == NULL || stat(target, &status) < 0)
+    if (realpath(path, target) == nullptr || stat(target, &status) < 0)
         return errno == EACCES ? LOCAL_PRIVATE : LOCAL_ABSENT;
     return !is_permitted(&status, R_OK) || is_in_private_directory(target) ? LOCAL_PRIVATE
                                                                            : LOCAL_PUBLIC;

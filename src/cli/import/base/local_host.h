@@ -21,7 +21,7 @@ const char *local_name(struct arena *arena);
 /* Returns this host's addresses with their prefix lengths, except IPv6 link-local ones. */
 const struct local_address *local_addresses(struct arena *arena);
 
-/* Looks up an executable by path, or by name in the daemon's PATH. Returns its path, or NULL. */
+/* Looks up an executable by path, or by name in the daemon's PATH. Returns its path, or nullptr. */
 const char *local_find_program(struct arena *arena, const char *path);
 
 /* Returns true for an executable script that has no #! line. */

@@ -14,7 +14,7 @@
 void note_step(struct note_steps *steps, const char *text)
 {
     assert(steps->count < NOTE_STEPS_MAX);
-    if (text != NULL)
+    if (text != nullptr)
         steps->all[steps->count++] = text;
 }
 
@@ -60,7 +60,7 @@ void note_add(struct notes *notes, const struct note *what, const char *format, 
     if (notes->count >= NOTES_MAX &&
         (what->severity == NOTE_INFO || note_exists(notes, NOTE_REVIEW)))
         return;
-    for (const struct note *earlier = notes->first; earlier != NULL; earlier = earlier->next) {
+    for (const struct note *earlier = notes->first; earlier != nullptr; earlier = earlier->next) {
         if (!is_same(earlier, &draft))
             continue;
         if (earlier->subject == draft.subject)
@@ -68,12 +68,12 @@ void note_add(struct notes *notes, const struct note *what, const char *format, 
         draft.is_repeated = true;
     }
     struct note *one = arena_alloc(notes->arena, sizeof(*one));
-    if (one == NULL)
+    if (one == nullptr)
         return;
     notes->count++;
     *one = draft;
     one->text = arena_text(notes->arena, text, strlen(text));
-    if (notes->first == NULL)
+    if (notes->first == nullptr)
         notes->first = one;
     else
         notes->last->next = one;
@@ -85,14 +85,14 @@ void note_refuse(struct notes *notes, const struct place *place, const char *for
     char text[NOTE_BYTES];
     va_list arguments;
 
-    if (note_find_refusal(notes) != NULL)
+    if (note_find_refusal(notes) != nullptr)
         return;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    if (place != NULL && place->line > 0)
+    if (place != nullptr && place->line > 0)
         (void)buffer_append(notes->refusal, NOTE_BYTES, "%s:%d: ", place->file, place->line);
-    else if (place != NULL)
+    else if (place != nullptr)
         (void)buffer_append(notes->refusal, NOTE_BYTES, "%s: ", place->file);
     (void)buffer_append(notes->refusal, sizeof(notes->refusal), "%s", text);
     clean(notes->refusal);
@@ -103,12 +103,12 @@ const char *note_find_refusal(const struct notes *notes)
     if (notes->refusal[0] != '\0')
         return notes->refusal;
     return notes->arena->is_full ? "the input is too large for the limit of 32 MiB of memory"
-                                 : NULL;
+                                 : nullptr;
 }
 
 bool note_exists(const struct notes *notes, enum note_severity weight)
 {
-    for (const struct note *one = notes->first; one != NULL; one = one->next)
+    for (const struct note *one = notes->first; one != nullptr; one = one->next)
         if (one->severity == weight)
             return true;
     return false;

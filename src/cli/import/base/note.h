@@ -29,8 +29,8 @@ struct note_steps {
 struct note {
     struct note *next;
     enum note_severity severity;
-    struct place place;  /* line 0: the whole file; file NULL: no particular file */
-    const void *subject; /* the node or VIP concerned; NULL: the whole result */
+    struct place place;  /* line 0: the whole file; file nullptr: no particular file */
+    const void *subject; /* the node or VIP concerned; nullptr: the whole result */
     const char *text;
     struct note_steps steps;
     bool is_repeated; /* an earlier note says the same about another subject */
@@ -49,18 +49,18 @@ struct notes {
 #define REVIEW_OF(what) (&(struct note){.severity = NOTE_REVIEW, .subject = (what)})
 #define INFO_AT(...)    (&(struct note){.severity = NOTE_INFO, .place = __VA_ARGS__})
 
-/* Appends a step, unless `text` is NULL. */
+/* Appends a step, unless `text` is nullptr. */
 void note_step(struct note_steps *steps, const char *text);
 
 /* Adds a note, unless its subject already has the same one. */
 void note_add(struct notes *notes, const struct note *what, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Makes the conversion fail. Only the first reason is kept. `place` may be NULL. */
+/* Makes the conversion fail. Only the first reason is kept. `place` may be nullptr. */
 void note_refuse(struct notes *notes, const struct place *place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Returns why the conversion fails, or NULL. A full arena is such a reason too. */
+/* Returns why the conversion fails, or nullptr. A full arena is such a reason too. */
 const char *note_find_refusal(const struct notes *notes);
 
 bool note_exists(const struct notes *notes, enum note_severity weight);

@@ -29,10 +29,10 @@ static void read_word(struct shell *shell, char ret[static SHELL_WORD_BYTES])
     char last = '\0';
 
     while (*shell->at != '\0' &&
-           (quote != '\0' || depth > 0 || strchr(BLANKS "\n;&|()<>", *shell->at) == NULL ||
+           (quote != '\0' || depth > 0 || strchr(BLANKS "\n;&|()<>", *shell->at) == nullptr ||
             (*shell->at == '(' && last == '$'))) {
         last = take(shell);
-        if (last == quote || (quote == '\0' && strchr("\"'`", last) != NULL)) {
+        if (last == quote || (quote == '\0' && strchr("\"'`", last) != nullptr)) {
             quote = (char)(last == quote ? '\0' : last);
             continue;
         }
@@ -53,7 +53,7 @@ static void skip_document(struct shell *shell)
     while (shell->document_end[0] != '\0' && *shell->at != '\0') {
         shell->at += strspn(shell->at, BLANKS);
         if (begins(shell, shell->document_end) &&
-            strchr("\r\n", shell->at[strlen(shell->document_end)]) != NULL)
+            strchr("\r\n", shell->at[strlen(shell->document_end)]) != nullptr)
             shell->document_end[0] = '\0';
         while (*shell->at != '\0' && take(shell) != '\n')
             continue;
@@ -98,7 +98,7 @@ static char skip_separators(struct shell *shell)
     char ret = '\0';
 
     for (skip_blanks(shell);
-         *shell->at != '\0' && strchr("\n;&|", *shell->at) != NULL && !begins(shell, ";;");
+         *shell->at != '\0' && strchr("\n;&|", *shell->at) != nullptr && !begins(shell, ";;");
          skip_blanks(shell)) {
         if (begins(shell, "&&") || begins(shell, "||"))
             ret = *shell->at++;
@@ -110,7 +110,7 @@ static char skip_separators(struct shell *shell)
 
 static bool is_at_word(const struct shell *shell)
 {
-    return strchr("\n;&|()", *shell->at) == NULL;
+    return strchr("\n;&|()", *shell->at) == nullptr;
 }
 
 bool shell_read_command(struct shell *shell, struct shell_command *ret)

@@ -42,8 +42,8 @@ bool value_is_template(const char *text)
 {
     const char *percent = strchr(text, '%');
 
-    return strstr(text, "${") != NULL || strstr(text, "{{") != NULL ||
-           (percent != NULL && strchr(percent + 1, '%') != NULL);
+    return strstr(text, "${") != nullptr || strstr(text, "{{") != nullptr ||
+           (percent != nullptr && strchr(percent + 1, '%') != nullptr);
 }
 
 bool value_variable(const char *at, struct value_variable *ret)
@@ -63,10 +63,10 @@ bool value_variable(const char *at, struct value_variable *ret)
 const char *value_with_defaults(struct arena *arena, const char *text)
 {
     struct value_variable variable;
-    char *ret = strstr(text, "${") != NULL ? arena_alloc(arena, strlen(text) + 1) : NULL;
+    char *ret = strstr(text, "${") != nullptr ? arena_alloc(arena, strlen(text) + 1) : nullptr;
     size_t length = 0;
 
-    if (ret == NULL)
+    if (ret == nullptr)
         return text;
     while (*text != '\0') {
         if (value_variable(text, &variable)) {
@@ -82,7 +82,7 @@ const char *value_with_defaults(struct arena *arena, const char *text)
 
 int value_number(struct arena *arena, const char *text, int otherwise)
 {
-    const char *plain = text != NULL ? value_with_defaults(arena, text) : "";
+    const char *plain = text != nullptr ? value_with_defaults(arena, text) : "";
     const char *begin = plain + (plain[0] == '-' || plain[0] == '+' ? 1 : 0);
     const size_t length = strspn(begin, "0123456789");
 
@@ -93,7 +93,7 @@ int value_number(struct arena *arena, const char *text, int otherwise)
 
 int64_t value_ms(struct arena *arena, const char *text, int64_t otherwise)
 {
-    const char *plain = text != NULL ? value_with_defaults(arena, text) : "";
+    const char *plain = text != nullptr ? value_with_defaults(arena, text) : "";
     const size_t whole = strspn(plain, "0123456789");
     const char *fraction = plain[whole] == '.' ? plain + whole + 1 : "";
     const size_t places = strspn(fraction, "0123456789");
@@ -126,8 +126,8 @@ bool value_address(struct arena *arena, const char *text, struct value_address *
     const size_t length = strcspn(plain, "/");
 
     *ret = (struct value_address){0};
-    if (!value_parse_ip(plain, length, &ret->ip) || conf_address_special_kind(&ret->ip) != NULL ||
-        conf_address_is_loopback(&ret->ip))
+    if (!value_parse_ip(plain, length, &ret->ip) ||
+        conf_address_special_kind(&ret->ip) != nullptr || conf_address_is_loopback(&ret->ip))
         return false;
     (void)conf_address_text(&ret->ip, false, ret->text);
     const int prefix = plain[length] == '/' ? value_number(arena, plain + length + 1, 0) : 0;

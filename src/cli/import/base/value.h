@@ -38,7 +38,7 @@ bool value_variable(const char *at, struct value_variable *ret);
 const char *value_with_defaults(struct arena *arena, const char *text);
 
 /* value_number() parses an integer, and value_ms() parses fractional seconds into milliseconds.
- * Both return `otherwise` if `text` is NULL or not a number. */
+ * Both return `otherwise` if `text` is nullptr or not a number. */
 int value_number(struct arena *arena, const char *text, int otherwise);
 int64_t value_ms(struct arena *arena, const char *text, int64_t otherwise);
 

@@ -5,7 +5,8 @@
 
 bool container_has(const struct container *container, const char *name)
 {
-    for (const struct container_variable *one = container->variables; one != NULL; one = one->next)
+    for (const struct container_variable *one = container->variables; one != nullptr;
+         one = one->next)
         if (strcmp(one->name, name) == 0)
             return true;
     return false;
@@ -13,7 +14,8 @@ bool container_has(const struct container *container, const char *name)
 
 bool container_has_address(const struct container *container)
 {
-    for (const struct container_variable *one = container->variables; one != NULL; one = one->next)
+    for (const struct container_variable *one = container->variables; one != nullptr;
+         one = one->next)
         if (strncmp(one->name, CONTAINER_ADDRESS_PREFIX, strlen(CONTAINER_ADDRESS_PREFIX)) == 0)
             return true;
     return false;
@@ -24,11 +26,11 @@ static void assign(struct containers *all, struct container *to, const char *nam
 {
     struct container_variable **slot = &to->variables;
 
-    while (*slot != NULL && strcmp((*slot)->name, name) != 0)
+    while (*slot != nullptr && strcmp((*slot)->name, name) != 0)
         slot = &(*slot)->next;
-    if (*slot == NULL && (*slot = arena_alloc(all->notes->arena, sizeof(**slot))) == NULL)
+    if (*slot == nullptr && (*slot = arena_alloc(all->notes->arena, sizeof(**slot))) == nullptr)
         return;
-    if ((*slot)->value != NULL && (value == NULL || strcmp((*slot)->value, value) != 0))
+    if ((*slot)->value != nullptr && (value == nullptr || strcmp((*slot)->value, value) != 0))
         note_add(all->notes, REVIEW_AT(all->place),
                  "%.64s is set more than once. The result uses the last value.", name);
     (*slot)->name = name;
@@ -47,7 +49,7 @@ static bool may_join(const struct container *group, const struct container *cont
         return false;
     if (!container_has_address(group) || !container_has_address(container))
         return true;
-    for (const struct container_variable *one = group->variables; one != NULL; one = one->next)
+    for (const struct container_variable *one = group->variables; one != nullptr; one = one->next)
         if (container_has(container, one->name))
             return false;
     return true;
@@ -58,31 +60,33 @@ void container_end_group(struct containers *all)
     const struct container group = all->group;
 
     all->group = (struct container){0};
-    if (group.variables == NULL)
+    if (group.variables == nullptr)
         return;
-    if (all->last != NULL && may_join(&group, all->last)) {
-        for (const struct container_variable *one = group.variables; one != NULL; one = one->next)
+    if (all->last != nullptr && may_join(&group, all->last)) {
+        for (const struct container_variable *one = group.variables; one != nullptr;
+             one = one->next)
             assign(all, all->last, one->name, one->value);
         return;
     }
     struct container *added = arena_alloc(all->notes->arena, sizeof(*added));
-    if (added == NULL)
+    if (added == nullptr)
         return;
     *added = group;
-    *(all->last != NULL ? &all->last->next : &all->first) = added;
+    *(all->last != nullptr ? &all->last->next : &all->first) = added;
     all->last = added;
 }
 
 void container_end(struct containers *all)
 {
     container_end_group(all);
-    if (all->last != NULL)
+    if (all->last != nullptr)
         all->last->is_complete = true;
 }
 
 void container_resume(struct containers *all, const char *service)
 {
-    if (all->last != NULL && all->last->service != NULL && strcmp(all->last->service, service) == 0)
+    if (all->last != nullptr && all->last->service != nullptr &&
+        strcmp(all->last->service, service) == 0)
         all->last->is_complete = false;
 }
 

@@ -14,13 +14,13 @@
 struct container_variable {
     struct container_variable *next;
     const char *name;
-    const char *value; /* NULL: inherited from whoever starts the container */
+    const char *value; /* nullptr: inherited from whoever starts the container */
 };
 
 struct container {
     struct container *next;
     struct container_variable *variables;
-    const char *service; /* its name in a Compose file, or NULL */
+    const char *service; /* its name in a Compose file, or nullptr */
     bool is_complete;    /* no further group of variables may join it */
 };
 

@@ -19,10 +19,10 @@ struct writer {
     const char *instance; /* the lines of the vrrp_instance */
 };
 
-/* Adds "KEYWORD VALUE" to the instance, unless `value` is NULL. */
+/* Adds "KEYWORD VALUE" to the instance, unless `value` is nullptr. */
 static void add_line(struct writer *writer, const char *keyword, const char *value)
 {
-    if (value != NULL)
+    if (value != nullptr)
         writer->instance =
             arena_format(writer->arena, "%s%s %s\n", writer->instance, keyword, value);
 }
@@ -39,12 +39,12 @@ static const char *escape(struct arena *arena, const char *text, const char *spe
     char *ret = arena_alloc(arena, width * strlen(text) + 1);
     char *end = ret;
 
-    for (; ret != NULL && *text != '\0'; text++)
-        if (strchr(special, *text) != NULL)
+    for (; ret != nullptr && *text != '\0'; text++)
+        if (strchr(special, *text) != nullptr)
             end += snprintf(end, width + 1, "\\%03o", (unsigned char)*text);
         else
             *end++ = *text;
-    return ret != NULL ? ret : "";
+    return ret != nullptr ? ret : "";
 }
 
 /* Import cannot see the container's files, so it trusts any path but that of the images' own
@@ -52,7 +52,7 @@ static const char *escape(struct arena *arena, const char *text, const char *spe
 static bool has_own_script(const struct image_variable *all)
 {
     EACH_VARIABLE (one, all, IMAGE_NOTIFY)
-        if (strchr(one->text, '/') != NULL && strstr(one->text, IMAGE_OWN_FILES) == NULL)
+        if (strchr(one->text, '/') != nullptr && strstr(one->text, IMAGE_OWN_FILES) == nullptr)
             return true;
     return false;
 }
@@ -77,7 +77,7 @@ static void add_election(struct writer *writer)
     if (image_router_id(all) != 0)
         add_line(writer, "virtual_router_id",
                  arena_format(writer->arena, "%u", image_router_id(all)));
-    add_line(writer, "advert_int", image_text(all, IMAGE_ADVERT, NULL));
+    add_line(writer, "advert_int", image_text(all, IMAGE_ADVERT, nullptr));
 }
 
 static void add_network(struct writer *writer)
@@ -85,9 +85,9 @@ static void add_network(struct writer *writer)
     const struct image_variable *all = writer->variables;
     struct image_tracked tracked;
 
-    if (image_interface(all) != NULL)
+    if (image_interface(all) != nullptr)
         add_line(writer, "interface", image_interface(all)->text);
-    add_line(writer, "unicast_src_ip", image_text(all, IMAGE_SOURCE, NULL));
+    add_line(writer, "unicast_src_ip", image_text(all, IMAGE_SOURCE, nullptr));
     EACH_VARIABLE (one, all, IMAGE_PEERS)
         add_block(writer, "unicast_peer", one->text);
     EACH_VARIABLE (one, all, IMAGE_ADDRESSES)
@@ -103,7 +103,7 @@ static void add_notify(struct writer *writer)
 {
     const struct image_variable *one = image_next(writer->variables, IMAGE_NOTIFY);
 
-    if (one == NULL)
+    if (one == nullptr)
         return;
     const struct image_notify notify = image_notify(one->text);
     const char *command = arena_text(writer->arena, notify.command, notify.length);
@@ -128,7 +128,7 @@ static void add_check(struct writer *writer, const struct image_check *check, co
         "%svrrp_script %s {\nscript \"%s\"\ninterval %s\ntimeout %s\nrise %s\nfall %s\nweight "
         "%s\n}\n",
         writer->scripts, name, escape(writer->arena, command, SPECIAL), interval,
-        image_text(all, IMAGE_CHECK_TIMEOUT, check->timeout != NULL ? check->timeout : interval),
+        image_text(all, IMAGE_CHECK_TIMEOUT, check->timeout != nullptr ? check->timeout : interval),
         image_text(all, IMAGE_CHECK_RISE, conf_keyword(CONF_SECTION_CHECK, "rise")->preset),
         image_text(all, IMAGE_CHECK_FALL, check->fall), weight);
     add_block(writer, "track_script", name);
@@ -139,9 +139,9 @@ static void add_script(struct writer *writer, const struct image_check *check)
     const struct image_variable *one = image_get(writer->variables, check->role);
     struct containers *all = writer->all;
 
-    if (one == NULL)
+    if (one == nullptr)
         return;
-    if (strchr(one->text, '\n') != NULL) {
+    if (strchr(one->text, '\n') != nullptr) {
         note_add(all->notes, REVIEW_AT(all->place),
                  "%.64s is not converted, because it has several lines. Put them into a script.",
                  one->name);

@@ -22,7 +22,7 @@ static bool is_conf_path(const char *at)
         const char *rest = at + strlen(directories[i]);
 
         /* A longer path names another file there, such as a notify script. */
-        return strchr(":,\"' \t\r\n]}", rest[strspn(rest, "/")]) != NULL;
+        return strchr(":,\"' \t\r\n]}", rest[strspn(rest, "/")]) != nullptr;
     }
     return strncmp(at, file, strlen(file)) == 0;
 }
@@ -37,8 +37,9 @@ static bool has_conf_path(const char *code)
 
 static bool may_start_container(const char *text)
 {
-    return strstr(text, CONTAINER_ADDRESS_PREFIX) != NULL || strstr(text, "services:") != NULL ||
-           strstr(text, "docker run") != NULL || strstr(text, "podman run") != NULL;
+    return strstr(text, CONTAINER_ADDRESS_PREFIX) != nullptr ||
+           strstr(text, "services:") != nullptr || strstr(text, "docker run") != nullptr ||
+           strstr(text, "podman run") != nullptr;
 }
 
 bool container_is_described(struct arena *arena, const char *text)
@@ -47,21 +48,21 @@ bool container_is_described(struct arena *arena, const char *text)
         return false;
     const char *code = container_strip_comments(arena, text);
 
-    if (strstr(text, CONTAINER_ADDRESS_PREFIX) != NULL)
-        return strstr(code, "vrrp_instance") == NULL;
-    if (strstr(code, "vrrp_") != NULL || has_conf_path(code))
+    if (strstr(text, CONTAINER_ADDRESS_PREFIX) != nullptr)
+        return strstr(code, "vrrp_instance") == nullptr;
+    if (strstr(code, "vrrp_") != nullptr || has_conf_path(code))
         return false;
     /* The addresses may be in another file, which a note then reports. */
     return strncmp(code, "services:", strlen("services:")) == 0 ||
-           strstr(code, "\nservices:") != NULL ||
-           (strstr(code, "--env-file") != NULL && strstr(code, "keepalived") != NULL);
+           strstr(code, "\nservices:") != nullptr ||
+           (strstr(code, "--env-file") != nullptr && strstr(code, "keepalived") != nullptr);
 }
 
 bool container_mounts_conf(struct arena *arena, const char *text)
 {
     const char *code = may_start_container(text) ? container_strip_comments(arena, text) : "";
 
-    return strstr(code, "vrrp_instance") == NULL && has_conf_path(code);
+    return strstr(code, "vrrp_instance") == nullptr && has_conf_path(code);
 }
 
 /* Guesses from the first word whether the text is YAML. Parsing cannot decide that, because a
@@ -75,7 +76,7 @@ static bool looks_like_yaml(const char *code)
 
     if (length == 0)
         return false;
-    return strchr("{%&`", word[0]) != NULL || strspn(word, "-") == length ||
+    return strchr("{%&`", word[0]) != nullptr || strspn(word, "-") == length ||
            (length > 1 && word[length - 1] == ':' && word[length] != '=') ||
            (next[0] == ':' && next[1] != '=');
 }
@@ -88,9 +89,9 @@ static void read_yaml(struct containers *all, const char *text)
         note_refuse(all->notes, &all->place, "%s", document.error);
         return;
     }
-    for (const struct document_node *root = document.roots; root != NULL; root = root->next)
+    for (const struct document_node *root = document.roots; root != nullptr; root = root->next)
         container_read_yaml(all, root);
-    if (document.error != NULL) {
+    if (document.error != nullptr) {
         note_add(
             all->notes, REVIEW_AT({all->place.file, document.error_line}),
             "Cannot be read as YAML: %s. It was searched as text, which ignores anchors, "
@@ -109,7 +110,7 @@ void container_read_file(struct containers *all, const char *text)
         read_yaml(all, text);
     else
         container_read_text(all, text);
-    if (strstr(code, directory) != NULL)
+    if (strstr(code, directory) != nullptr)
         note_add(all->notes, REVIEW_AT(all->place),
                  "A separate file that is mounted in %s is not read. Import that file instead.",
                  directory);

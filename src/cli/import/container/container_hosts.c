@@ -112,10 +112,10 @@ static void place(struct placement *all, unsigned index)
 
 static void read_setups(struct containers *all, struct placement *ret)
 {
-    for (const struct container *one = all->first; one != NULL; one = one->next) {
+    for (const struct container *one = all->first; one != nullptr; one = one->next) {
         const struct container_setup *setup = container_setup_read(all, one);
 
-        if (setup == NULL)
+        if (setup == nullptr)
             continue;
         if (ret->count == CONTAINERS_MAX) {
             note_refuse(all->notes, &all->place, "the file has more than %d containers",
@@ -133,15 +133,15 @@ static void read_setups(struct containers *all, struct placement *ret)
 static const char *suffix_of(struct arena *arena, const struct placement *all, unsigned index)
 {
     const struct container_setup *setup = all->setups[index];
-    const char *lowest = NULL;
+    const char *lowest = nullptr;
 
     if (all->count == all->host_count)
         return "";
     for (unsigned i = 0; i < setup->vip_count; i++)
-        if (lowest == NULL || strcmp(setup->vips[i], lowest) < 0)
+        if (lowest == nullptr || strcmp(setup->vips[i], lowest) < 0)
             lowest = setup->vips[i];
-    return lowest != NULL ? arena_format(arena, "-%s", lowest)
-                          : arena_format(arena, "-%u", index + 1);
+    return lowest != nullptr ? arena_format(arena, "-%s", lowest)
+                             : arena_format(arena, "-%u", index + 1);
 }
 
 void container_hosts_find(struct containers *all, bool is_only_file, struct container_hosts *ret)
@@ -158,6 +158,6 @@ void container_hosts_find(struct containers *all, bool is_only_file, struct cont
         const char *part = container_conf(all, placement.setups[i], suffix_of(arena, &placement, i),
                                           is_only_file && placement.host_count == 1);
 
-        *conf = *conf != NULL ? arena_format(arena, "%s%s", *conf, part) : part;
+        *conf = *conf != nullptr ? arena_format(arena, "%s%s", *conf, part) : part;
     }
 }

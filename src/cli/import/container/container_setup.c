@@ -35,23 +35,24 @@ static struct image_variable *read_variable(struct containers *all,
 {
     struct arena *arena = all->notes->arena;
     const struct image_row *exact = find_exact(variable->name);
-    const struct image_row *row = exact->name != NULL ? exact : find_similar(arena, variable->name);
+    const struct image_row *row =
+        exact->name != nullptr ? exact : find_similar(arena, variable->name);
 
     /* The value of a password is never read, so that no note can quote a part of it. */
     if (row->role == IMAGE_UNUSED || row->role == IMAGE_PASSWORD) {
         note_unconverted(all, variable->name);
-        return NULL;
+        return nullptr;
     }
     if (row != exact)
         note_add(all->notes, REVIEW_AT(all->place),
                  "%.64s is converted, but the vipgossip image ignores this spelling.",
                  variable->name);
     struct image_variable *ret = arena_alloc(arena, sizeof(*ret));
-    if (ret == NULL)
-        return NULL;
+    if (ret == nullptr)
+        return nullptr;
     *ret = (struct image_variable){
         .row = row, .name = variable->name, .text = container_value(all, variable, row->role)};
-    return ret->text[0] != '\0' ? ret : NULL;
+    return ret->text[0] != '\0' ? ret : nullptr;
 }
 
 /* Returns the word after "dev" among the options at `text`, or `otherwise`. */
@@ -59,7 +60,7 @@ static const char *find_device(struct arena *arena, const char *text, const char
 {
     char item[IMAGE_ITEM_MAX + 1];
 
-    while (image_next_item(&text, item) && strchr(item, ':') == NULL)
+    while (image_next_item(&text, item) && strchr(item, ':') == nullptr)
         if (strcmp(item, "dev") == 0 && image_next_item(&text, item))
             return arena_text(arena, item, strlen(item));
     return otherwise;
@@ -88,21 +89,21 @@ const struct container_setup *container_setup_read(struct containers *all,
     const struct container_variable *variable;
 
     if (!container_has_address(container)) {
-        for (variable = container->variables; variable != NULL; variable = variable->next)
+        for (variable = container->variables; variable != nullptr; variable = variable->next)
             note_add(all->notes, REVIEW_AT(all->place),
                      "%.64s is not converted for a container without a virtual address.",
                      variable->name);
-        return NULL;
+        return nullptr;
     }
     struct container_setup *ret = arena_alloc(all->notes->arena, sizeof(*ret));
-    if (ret == NULL)
-        return NULL;
+    if (ret == nullptr)
+        return nullptr;
     struct image_variable **end = &ret->variables;
-    for (variable = container->variables; variable != NULL; variable = variable->next) {
+    for (variable = container->variables; variable != nullptr; variable = variable->next) {
         *end = read_variable(all, variable);
-        end = *end != NULL ? &(*end)->next : end;
+        end = *end != nullptr ? &(*end)->next : end;
     }
-    for (const struct image_variable *one = ret->variables; one != NULL; one = one->next)
+    for (const struct image_variable *one = ret->variables; one != nullptr; one = one->next)
         if (one->row->role == IMAGE_ADDRESSES)
             add_vips(all->notes->arena, one->text, ret);
         else if (one->row->role == IMAGE_MASK || image_is_idle(ret->variables, one))

@@ -15,7 +15,7 @@ struct container_setup {
     unsigned vip_count;
 };
 
-/* Reads a container, and adds a note for each variable that is not converted. Returns NULL if the
- * container has no variable for an address. */
+/* Reads a container, and adds a note for each variable that is not converted. Returns nullptr if
+ * the container has no variable for an address. */
 const struct container_setup *container_setup_read(struct containers *all,
                                                    const struct container *container);

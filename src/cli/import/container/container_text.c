@@ -28,7 +28,7 @@ static size_t comment_length(const char *at, char previous, bool is_first_word)
             continue;
         const char *end = strstr(at + 1, blocks[i][1]);
 
-        return end != NULL ? (size_t)(end - at) + strlen(blocks[i][1]) : strlen(at);
+        return end != nullptr ? (size_t)(end - at) + strlen(blocks[i][1]) : strlen(at);
     }
     if ((*at == '#' && container_list_mark_length(at) == 0) || strncmp(at, "//", 2) == 0 ||
         (*at == ';' && is_first_word))
@@ -51,7 +51,7 @@ const char *container_strip_comments(struct arena *arena, const char *text)
     char *ret = arena_alloc(arena, strlen(text) + 1);
     bool is_first_word = true;
 
-    if (ret == NULL)
+    if (ret == nullptr)
         return "";
     for (size_t at = 0, length; text[at] != '\0'; at += length) {
         length = comment_length(text + at, at > 0 ? text[at - 1] : '\n', is_first_word);
@@ -73,13 +73,13 @@ static bool follows(const char *text, const char *at, const char *word)
 {
     const size_t length = strlen(word);
 
-    while (at > text && strchr("\"' =\\", at[-1]) != NULL)
+    while (at > text && strchr("\"' =\\", at[-1]) != nullptr)
         at--;
     return (size_t)(at - text) >= length && memcmp(at - length, word, length) == 0;
 }
 
-/* Skips one character, or the whole string, list or placeholder that it opens. Returns NULL if the
- * closing mark is missing. */
+/* Skips one character, or the whole string, list or placeholder that it opens. Returns nullptr if
+ * the closing mark is missing. */
 static const char *skip_token(const char *at)
 {
     static const char *const pairs[][2] = {{"\"", "\""}, {"'", "'"},   {"`", "`"},
@@ -91,9 +91,9 @@ static const char *skip_token(const char *at)
             continue;
         const char *end = strstr(at + 1, pairs[i][1]);
 
-        while (end != NULL && *at == '"' && end[-1] == '\\')
+        while (end != nullptr && *at == '"' && end[-1] == '\\')
             end = strchr(end + 1, '"');
-        return end != NULL ? end + strlen(pairs[i][1]) : NULL;
+        return end != nullptr ? end + strlen(pairs[i][1]) : nullptr;
     }
     return at + (at[0] == '\\' && at[1] != '\0' ? 2 : 1);
 }
@@ -128,7 +128,7 @@ static const char *skip_value(const char *value, bool is_argument)
             at = word;
         }
         const char *next = skip_token(at);
-        if (next == NULL)
+        if (next == nullptr)
             return at + strcspn(at, "\n");
         at = next;
     }
@@ -168,7 +168,7 @@ struct assignment {
     bool is_item;     /* the name follows the dash of a list */
 };
 
-/* Returns the value, or NULL if the variable has none. */
+/* Returns the value, or nullptr if the variable has none. */
 static const char *read_value(struct arena *arena, const struct assignment *found)
 {
     const bool has_quote = found->text[0] == '"' || found->text[0] == '\'';
@@ -177,21 +177,21 @@ static const char *read_value(struct arena *arena, const struct assignment *foun
 
     sign += found->is_argument ? 0 : strspn(sign, " ");
     if (found->is_argument && *sign != '=')
-        return NULL;
+        return nullptr;
     const char *value = sign + strspn(sign, found->is_argument ? "=" : "=: ");
-    if (*sign == ':' && *value != '\0' && strchr("|>&", *value) != NULL)
+    if (*sign == ':' && *value != '\0' && strchr("|>&", *value) != nullptr)
         value += strcspn(value, " \n"); /* skip YAML's block indicator or anchor */
     const char *end =
         skip_value(has_quote && !is_name_quoted ? found->text : value, found->is_argument);
 
-    if (found->is_command && !found->is_argument && !has_quote && strchr("\"'", *value) == NULL)
+    if (found->is_command && !found->is_argument && !has_quote && strchr("\"'", *value) == nullptr)
         end = value + strcspn(value, "\n");
     if (*sign == ':')
         end = skip_continuation(end, found->column, end == value);
     else if (found->is_item)
         end = skip_continuation(end, found->column - 1, false);
     if (end <= value)
-        return *sign == '=' ? "" : NULL;
+        return *sign == '=' ? "" : nullptr;
     const char *ret = arena_text(arena, value, (size_t)(end - value));
     /* In "NAME=VALUE", the opening quote belongs to the value too. */
     return found->is_command && has_quote && !is_name_quoted && end[-1] == found->text[0]
@@ -207,7 +207,7 @@ static const char *find_name(const char *text, const char *at)
 {
     const char *name;
 
-    while ((name = strstr(at, IMAGE_PREFIX)) != NULL) {
+    while ((name = strstr(at, IMAGE_PREFIX)) != nullptr) {
         at = name + value_name_length(name);
         while (name > text && value_name_length((char[]){name[-1], '\0'}) > 0)
             name--;
@@ -223,11 +223,11 @@ static const char *find_name(const char *text, const char *at)
 static void add_variable(struct containers *all, const char *name, const char *value)
 {
     const bool is_repeated = container_has(&all->group, name);
-    const bool is_known = is_repeated || (all->last != NULL && !all->last->is_complete &&
+    const bool is_known = is_repeated || (all->last != nullptr && !all->last->is_complete &&
                                           container_has(all->last, name));
 
     /* A script may set a variable first, and then pass it on with -e NAME or -e NAME=$NAME. */
-    if (is_known && (value == NULL || strstr(value, name) != NULL))
+    if (is_known && (value == nullptr || strstr(value, name) != nullptr))
         return;
     /* One env file with an outdated line looks like the files of two hosts. */
     if (is_repeated && strstr(name, CONTAINER_ADDRESS_PREFIX) == name)
@@ -245,7 +245,7 @@ static void note_env_files(struct containers *all, const char *text)
     static const char *const words[] = {"--env-file", "env_file", "EnvironmentFile"};
 
     for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
-        for (const char *at = text; (at = strstr(at, words[i])) != NULL;) {
+        for (const char *at = text; (at = strstr(at, words[i])) != nullptr;) {
             at += strlen(words[i]);
             at += strspn(at, "=: \n-[\"'\\");
             const size_t length = strcspn(at, " \n,]\"'");
@@ -266,11 +266,11 @@ void container_read_text(struct containers *all, const char *text)
     note_env_files(all, code);
     for (const char *name = find_name(code, code), *next; *name != '\0'; name = next) {
         const size_t length = value_name_length(name);
-        const char *begin = name > code && strchr("\"'", name[-1]) != NULL ? name - 1 : name;
+        const char *begin = name > code && strchr("\"'", name[-1]) != nullptr ? name - 1 : name;
         const char *newline = memrchr(previous, '\n', (size_t)(name - previous));
 
         next = find_name(code, name + length);
-        line = newline != NULL ? newline + 1 : line;
+        line = newline != nullptr ? newline + 1 : line;
         const enum image_role role = image_find(name, length)->role;
         struct assignment found = {
             .text = arena_text(arena, begin, (size_t)(next - begin)),
@@ -284,7 +284,8 @@ void container_read_text(struct containers *all, const char *text)
             break;
         found.rest = found.text + (name - begin) + length;
         add_variable(all, arena_text(arena, name, length), read_value(arena, &found));
-        if (strstr(found.text, "docker run") != NULL || strstr(found.text, "podman run") != NULL)
+        if (strstr(found.text, "docker run") != nullptr ||
+            strstr(found.text, "podman run") != nullptr)
             container_end_group(all);
         previous = name;
     }

@@ -28,7 +28,7 @@ struct words {
 
 struct placeholder {
     size_t length;       /* 0: the text is not a placeholder */
-    const char *initial; /* its default; NULL: none */
+    const char *initial; /* its default; nullptr: none */
     size_t initial_length;
     bool is_statement; /* a template's condition or loop, which yields no text */
 };
@@ -86,7 +86,7 @@ static struct placeholder parse_template(struct arena *arena, const char *at)
     ret.is_statement =
         at[1] == '%' ||
         value_is_in("if else end range with ", arena_text(arena, word, value_name_length(word)));
-    if (initial == NULL || ret.is_statement)
+    if (initial == nullptr || ret.is_statement)
         return ret;
     initial += strlen(filter);
     const size_t gap = strspn(initial, "( ");
@@ -103,7 +103,7 @@ static struct placeholder parse_placeholder(struct arena *arena, const char *at,
         return parse_variable(at);
     if (at[0] == '{' && (at[1] == '{' || at[1] == '%'))
         return parse_template(arena, at);
-    if (at[0] == '`' && strchr(at + 1, '`') != NULL)
+    if (at[0] == '`' && strchr(at + 1, '`') != nullptr)
         return (struct placeholder){.length = bracketed_length(at, '`')};
     if (at[0] == '*' && is_first) /* an alias in YAML that was read as text */
         return (struct placeholder){.length = strcspn(at, " \n")};
@@ -147,7 +147,7 @@ static size_t add_literal(struct words *words, const char *at)
                  "%.64s: the text after %c is skipped as a comment.", words->name, *at);
         return strcspn(at, "\n");
     }
-    if (is_marker || strchr("\"'[],;{}\\ \n", *at) != NULL)
+    if (is_marker || strchr("\"'[],;{}\\ \n", *at) != nullptr)
         end_word(words);
     else
         put(words, at, 1);
@@ -160,7 +160,7 @@ static void add_placeholder(struct words *words, const char *at, const struct pl
                             unsigned depth)
 {
     struct containers *all = words->all;
-    const bool has_default = found->initial != NULL && depth < NESTING_MAX;
+    const bool has_default = found->initial != nullptr && depth < NESTING_MAX;
 
     all->has_unresolved = true;
     note_add(all->notes, REVIEW_AT(all->place), "%.64s: %.*s is not resolved. %s.", words->name,
@@ -203,10 +203,10 @@ static const char *unescape(struct arena *arena, const char *text)
 {
     char *ret = arena_alloc(arena, strlen(text) + 1);
 
-    for (char *end = ret; ret != NULL && *text != '\0'; *end++ = *text++)
+    for (char *end = ret; ret != nullptr && *text != '\0'; *end++ = *text++)
         if (text[0] == '\\' && (text[1] == '"' || text[1] == '\\'))
             text++;
-    return ret != NULL ? ret : "";
+    return ret != nullptr ? ret : "";
 }
 
 static void add_command(struct words *words, const char *value)
@@ -218,7 +218,7 @@ static void add_command(struct words *words, const char *value)
     const char quote = (char)(inner > value ? inner[-1] : ' ');
 
     /* A shell expands nothing between single quotes. Compose does, and a template anywhere. */
-    if (quote == '\'' && !words->all->is_compose && strstr(text, "{{") == NULL)
+    if (quote == '\'' && !words->all->is_compose && strstr(text, "{{") == nullptr)
         put(words, text, strlen(text));
     else
         add_text(words, quote == '"' ? unescape(arena, text) : text, 0);
@@ -231,7 +231,7 @@ const char *container_value(struct containers *all, const struct container_varia
     struct words words = {.all = all, .name = variable->name, .is_command = image_is_command(role)};
     const bool is_list = role == IMAGE_PEERS || role == IMAGE_ADDRESSES || role == IMAGE_TRACK;
 
-    if (variable->value == NULL) {
+    if (variable->value == nullptr) {
         all->has_unresolved = true;
         note_add(
             all->notes, REVIEW_AT(all->place),
@@ -253,7 +253,7 @@ const char *container_value(struct containers *all, const struct container_varia
     /* The arguments of a command may be any text. */
     const char *misprint = source_find_misprint(arena, ret, words.is_command ? 1 : UINT_MAX);
 
-    if (misprint != NULL)
+    if (misprint != nullptr)
         note_refuse(all->notes, &all->place, "%.64s: %s", words.name, misprint);
     /* The known entries of a list are still useful, unlike half of any other value. */
     return !words.has_unknown || is_list ? ret : "";

@@ -16,33 +16,33 @@ static const struct document_node *member(const struct document_node *map, const
 {
     static const struct document_node none = {.kind = DOCUMENT_NULL, .key = "", .text = ""};
 
-    for (const struct document_node *one = map->child; one != NULL; one = one->next)
+    for (const struct document_node *one = map->child; one != nullptr; one = one->next)
         if (strcmp(one->key, key) == 0)
             return one;
     return &none;
 }
 
-/* Writes each scalar below `node` as a line, unless `ret` is NULL. Returns the length. */
+/* Writes each scalar below `node` as a line, unless `ret` is nullptr. Returns the length. */
 static size_t write_scalars(const struct document_node *node, char *ret)
 {
     size_t length = strlen(node->text);
 
-    if (ret != NULL)
+    if (ret != nullptr)
         memcpy(ret, node->text, length);
-    for (const struct document_node *one = node->child; one != NULL; one = one->next) {
-        if (length > 0 && ret != NULL)
+    for (const struct document_node *one = node->child; one != nullptr; one = one->next) {
+        if (length > 0 && ret != nullptr)
             ret[length] = '\n';
         length += length > 0 ? 1 : 0;
-        length += write_scalars(one, ret != NULL ? ret + length : NULL);
+        length += write_scalars(one, ret != nullptr ? ret + length : nullptr);
     }
     return length;
 }
 
 static const char *join_scalars(struct containers *all, const struct document_node *node)
 {
-    char *ret = arena_alloc(all->notes->arena, write_scalars(node, NULL) + 1);
+    char *ret = arena_alloc(all->notes->arena, write_scalars(node, nullptr) + 1);
 
-    if (ret == NULL)
+    if (ret == nullptr)
         return "";
     (void)write_scalars(node, ret);
     return ret;
@@ -50,7 +50,7 @@ static const char *join_scalars(struct containers *all, const struct document_no
 
 static bool has_map(const struct document_node *node)
 {
-    for (const struct document_node *one = node->child; one != NULL; one = one->next)
+    for (const struct document_node *one = node->child; one != nullptr; one = one->next)
         if (has_map(one))
             return true;
     return node->kind == DOCUMENT_MAP;
@@ -62,7 +62,7 @@ static void set_to_node(struct containers *all, const char *name, const struct d
         note_add(all->notes, REVIEW_AT(all->place),
                  "%.64s is not converted, because its value is a map. Put it in quotes.", name);
     else
-        container_set(all, name, value->kind != DOCUMENT_NULL ? join_scalars(all, value) : NULL);
+        container_set(all, name, value->kind != DOCUMENT_NULL ? join_scalars(all, value) : nullptr);
 }
 
 /* Returns true if `text` begins with the name of a variable, followed by `end`. */
@@ -84,8 +84,9 @@ static bool read_variable(struct containers *all, const struct document_node *no
         set_to_node(all, arena_text(all->notes->arena, node->key, strcspn(node->key, "=")),
                     &(struct document_node){.kind = DOCUMENT_MAP, .text = ""});
     else if (is_item && is_name(node->text, '\0'))
-        container_set(all, node->text, NULL);
-    else if (is_item && is_name(node->text, '=') && strstr(node->text, "\n" IMAGE_PREFIX) == NULL)
+        container_set(all, node->text, nullptr);
+    else if (is_item && is_name(node->text, '=') &&
+             strstr(node->text, "\n" IMAGE_PREFIX) == nullptr)
         container_set(all, arena_text(all->notes->arena, node->text, length),
                       node->text + length + 1);
     else if (is_item && is_name(member(node, "name")->text, '\0'))
@@ -102,7 +103,7 @@ static bool read_prefixed(struct containers *all, const struct document_node *ma
 {
     const char *name = strstr(node->key, IMAGE_PREFIX);
 
-    if (all->is_compose || name == NULL || !is_name(name, '\0'))
+    if (all->is_compose || name == nullptr || !is_name(name, '\0'))
         return false;
     /* Each costs a search of the map, so even one that is not used counts towards the limit. */
     if (all->variable_count > CONTAINER_VARIABLES_MAX || member(map, name)->kind != DOCUMENT_NULL) {
@@ -119,7 +120,7 @@ static void note_reference(struct containers *all, const char *kind,
     const struct document_node *path = member(node, "path");
 
     if (node->kind == DOCUMENT_LIST)
-        for (const struct document_node *one = node->child; one != NULL; one = one->next)
+        for (const struct document_node *one = node->child; one != nullptr; one = one->next)
             note_reference(all, kind, one);
     else if (node->kind != DOCUMENT_NULL)
         container_note_unread(all, kind,
@@ -133,11 +134,11 @@ static void search(struct containers *all, const struct document_node *node)
     const struct container outer = all->group;
 
     all->group = (struct container){0};
-    if (strstr(node->text, IMAGE_PREFIX) != NULL)
+    if (strstr(node->text, IMAGE_PREFIX) != nullptr)
         container_read_text(all, node->text);
     if (!all->is_compose && value_is_in("env_file envFrom extends ", node->key))
         note_reference(all, node->key, node);
-    for (const struct document_node *one = node->child; one != NULL; one = one->next)
+    for (const struct document_node *one = node->child; one != nullptr; one = one->next)
         if (!read_variable(all, one) && !read_prefixed(all, node, one))
             search(all, one);
     container_end_group(all);
@@ -162,25 +163,26 @@ static void read_service(struct containers *all, const struct document_node *ser
     const unsigned count = all->variable_count;
 
     container_resume(all, service->key); /* an override file may follow the main one */
-    for (const struct document_node *one = service->child; one != NULL; one = one->next)
+    for (const struct document_node *one = service->child; one != nullptr; one = one->next)
         if (strcmp(one->key, "environment") == 0)
             search(all, one);
     /* A Swarm service may start the real container with a command. */
     if (all->last == previous || !container_has_address(all->last))
-        for (const struct document_node *one = service->child; one != NULL; one = one->next)
+        for (const struct document_node *one = service->child; one != nullptr; one = one->next)
             if (!value_is_in("environment labels deploy healthcheck ", one->key) &&
                 !is_extension(one) && !read_variable(all, one))
                 search(all, one);
     container_end_group(all);
     if (all->last != previous)
         all->last->service = service->key;
-    if (all->variable_count > count || strstr(member(service, "image")->text, "keepalived") != NULL)
+    if (all->variable_count > count ||
+        strstr(member(service, "image")->text, "keepalived") != nullptr)
         note_sources(all, service);
 }
 
 static bool has_any_address(const struct containers *all)
 {
-    for (const struct container *one = all->first; one != NULL; one = one->next)
+    for (const struct container *one = all->first; one != nullptr; one = one->next)
         if (container_has_address(one))
             return true;
     return false;
@@ -188,13 +190,13 @@ static bool has_any_address(const struct containers *all)
 
 static void read_services(struct containers *all, const struct document_node *services)
 {
-    for (const struct document_node *one = services->child; one != NULL; one = one->next) {
+    for (const struct document_node *one = services->child; one != nullptr; one = one->next) {
         container_end(all);
         read_service(all, one);
     }
     /* If no service has a virtual address, any of them may be the one that runs keepalived. */
     if (!has_any_address(all))
-        for (const struct document_node *one = services->child; one != NULL; one = one->next)
+        for (const struct document_node *one = services->child; one != nullptr; one = one->next)
             note_sources(all, one);
 }
 
@@ -206,15 +208,15 @@ void container_read_yaml(struct containers *all, const struct document_node *roo
     }
     all->is_compose = true;
     note_reference(all, "include", member(root, "include"));
-    for (const struct document_node *one = root->child; one != NULL; one = one->next)
+    for (const struct document_node *one = root->child; one != nullptr; one = one->next)
         if (strcmp(one->key, "services") == 0)
             read_services(all, one);
     if (has_any_address(all))
         return;
     /* `configs` may embed an env.yaml. */
-    if (all->last != NULL)
+    if (all->last != nullptr)
         all->last->is_complete = false;
-    for (const struct document_node *one = root->child; one != NULL; one = one->next)
+    for (const struct document_node *one = root->child; one != nullptr; one = one->next)
         if (strcmp(one->key, "services") != 0 && !is_extension(one) && !read_variable(all, one))
             search(all, one);
     container_end(all);

@@ -68,7 +68,7 @@ static bool next_event(struct reader *reader)
     yaml_event_delete(&reader->event);
     if (yaml_parser_parse(&reader->parser, &reader->event) != 0)
         return true;
-    if (reader->parser.problem == NULL)
+    if (reader->parser.problem == nullptr)
         return refuse(reader, "out of memory");
     reader->document->error = reader->parser.problem;
     if (reader->parser.error != YAML_READER_ERROR)
@@ -104,11 +104,11 @@ static int compare_anchors(const void *a, const void *b)
     return strcmp(((const struct anchor *)a)->name, ((const struct anchor *)b)->name);
 }
 
-/* Returns a copy of the name of the anchor that the current event defines, or NULL. */
+/* Returns a copy of the name of the anchor that the current event defines, or nullptr. */
 static const char *anchor_name(const struct reader *reader)
 {
     const yaml_event_t *event = &reader->event;
-    const yaml_char_t *name = NULL;
+    const yaml_char_t *name = nullptr;
 
     if (event->type == YAML_SCALAR_EVENT)
         name = event->data.scalar.anchor;
@@ -116,18 +116,18 @@ static const char *anchor_name(const struct reader *reader)
         name = event->data.sequence_start.anchor;
     else if (event->type == YAML_MAPPING_START_EVENT)
         name = event->data.mapping_start.anchor;
-    return name != NULL ? arena_format(reader->arena, "%s", (const char *)name) : NULL;
+    return name != nullptr ? arena_format(reader->arena, "%s", (const char *)name) : nullptr;
 }
 
 static bool define_anchor(struct reader *reader, const struct anchor *anchor)
 {
     struct anchor *copy = arena_alloc(reader->arena, sizeof(*copy));
 
-    if (copy == NULL)
+    if (copy == nullptr)
         return refuse(reader, "out of memory");
     *copy = *anchor;
     struct anchor **slot = tsearch(copy, &reader->anchors, compare_anchors);
-    if (slot == NULL)
+    if (slot == nullptr)
         return refuse(reader, "out of memory");
     *slot = copy; /* replaces an earlier anchor of that name */
     return true;
@@ -139,7 +139,7 @@ static bool read_alias(struct reader *reader, struct document_node *ret)
     const struct anchor wanted = {.name = (const char *)reader->event.data.alias.anchor};
     struct anchor *const *found = tfind(&wanted, &reader->anchors, compare_anchors);
 
-    if (found == NULL)
+    if (found == nullptr)
         return fail(reader, arena_format(reader->arena, "the alias *%.64s is undefined or circular",
                                          wanted.name));
     *ret = (*found)->node;
@@ -157,10 +157,10 @@ static bool append(struct reader *reader, struct collection *to, const struct do
 {
     struct document_node *copy = arena_alloc(reader->arena, sizeof(*copy));
 
-    if (copy == NULL)
+    if (copy == nullptr)
         return refuse(reader, "out of memory");
     *copy = *node;
-    copy->next = NULL;
+    copy->next = nullptr;
     *to->end = copy;
     to->end = &copy->next;
     return true;
@@ -169,7 +169,7 @@ static bool append(struct reader *reader, struct collection *to, const struct do
 static bool append_member(struct reader *reader, struct collection *map,
                           const struct document_node *node)
 {
-    if (tsearch(node->key, &map->keys, compare_keys) == NULL)
+    if (tsearch(node->key, &map->keys, compare_keys) == nullptr)
         return refuse(reader, "out of memory");
     return append(reader, map, node);
 }
@@ -179,10 +179,10 @@ static bool merge(struct reader *reader, struct collection *map, const struct do
 {
     if (from->kind == DOCUMENT_SCALAR)
         return fail(reader, "<< needs a map or a list of maps");
-    for (const struct document_node *one = from->child; one != NULL; one = one->next) {
+    for (const struct document_node *one = from->child; one != nullptr; one = one->next) {
         if (from->kind == DOCUMENT_LIST && !merge(reader, map, one))
             return false;
-        if (from->kind == DOCUMENT_MAP && tfind(one->key, &map->keys, compare_keys) == NULL &&
+        if (from->kind == DOCUMENT_MAP && tfind(one->key, &map->keys, compare_keys) == nullptr &&
             !append_member(reader, map, one))
             return false;
     }
@@ -290,7 +290,7 @@ static bool read_node(struct reader *reader, struct document_node *ret)
 
     if (reader->deepest < deepest_before)
         reader->deepest = deepest_before;
-    return name == NULL || define_anchor(reader, &(struct anchor){name, *ret, extent});
+    return name == nullptr || define_anchor(reader, &(struct anchor){name, *ret, extent});
 }
 
 struct document document_read(struct arena *arena, const char *text)
@@ -300,13 +300,13 @@ struct document document_read(struct arena *arena, const char *text)
 
     /* libyaml takes quadratic time for %TAG directives. It does so before it returns an event, so
      * the limits could not stop it. */
-    if (strstr(text, "%TAG ") != NULL)
+    if (strstr(text, "%TAG ") != nullptr)
         return (struct document){.error = "%TAG directives are not supported"};
     if (yaml_parser_initialize(&reader.parser) == 0)
         return (struct document){.error = "out of memory", .is_too_large = true};
     yaml_parser_set_input_string(&reader.parser, (const unsigned char *)text, strlen(text));
     if (!next_event(&reader) || !read_items(&reader, &(struct collection){.end = &ret.roots}))
-        ret.roots = NULL;
+        ret.roots = nullptr;
     tdestroy(reader.anchors, leave_to_arena);
     yaml_event_delete(&reader.event);
     yaml_parser_delete(&reader.parser);

@@ -26,7 +26,7 @@ struct document_node {
 
 struct document {
     const struct document_node *roots; /* one for each part between lines of --- */
-    const char *error;                 /* NULL: the text was read */
+    const char *error;                 /* nullptr: the text was read */
     int error_line;                    /* 0: unknown */
     bool is_too_large;                 /* the error is one of the limits */
 };

@@ -14,7 +14,7 @@ struct sequence {
     const char *names[SEQUENCE_NAMES_MAX];
     unsigned name_count;
     const char *rest;   /* the remainder of the line */
-    const char *values; /* the remaining values of ~LST; NULL for ~SEQ */
+    const char *values; /* the remaining values of ~LST; nullptr for ~SEQ */
     bool is_hexadecimal;
     long next;
     long step;
@@ -45,14 +45,14 @@ static const struct definition *find_definition(const struct definitions *defini
         if (strlen(one->name) == length && memcmp(one->name, name, length) == 0)
             return one;
     }
-    return NULL;
+    return nullptr;
 }
 
 static void set_definition(struct definitions *definitions, const char *name, const char *value)
 {
     const struct definition *known = find_definition(definitions, name, strlen(name));
 
-    if (known != NULL)
+    if (known != nullptr)
         definitions->all[known - definitions->all].value = value;
     else if (definitions->count < DEFINITIONS_MAX)
         definitions->all[definitions->count++] = (struct definition){name, value};
@@ -92,7 +92,7 @@ static bool reference_at(const char *at, struct reference *ret)
     return ret->name_length > 0 && (!has_braces || *end == '}');
 }
 
-/* Returns the value of a reference, or NULL if it is undefined. ${_ENV NAME} becomes ${NAME}. */
+/* Returns the value of a reference, or nullptr if it is undefined. ${_ENV NAME} becomes ${NAME}. */
 static const char *value_of(const struct definitions *definitions, struct arena *arena,
                             const struct reference *reference)
 {
@@ -102,7 +102,7 @@ static const char *value_of(const struct definitions *definitions, struct arena 
     if (reference->name_length == 4 && memcmp(reference->name, "_ENV", 4) == 0)
         return arena_format(arena, "${%.*s}", (int)reference->parameters_length,
                             reference->parameters);
-    return known != NULL ? known->value : NULL;
+    return known != nullptr ? known->value : nullptr;
 }
 
 /* Replaces `length` bytes at `at` with `value`. Returns false if the line would be too long. */
@@ -119,7 +119,7 @@ static bool replace(char *line, size_t at, size_t length, const char *value)
 }
 
 /* Substitutes definitions repeatedly, up to the first newline; the caller reads any further lines
- * one by one. Returns `line` itself if nothing was substituted, and NULL past a limit. */
+ * one by one. Returns `line` itself if nothing was substituted, and nullptr past a limit. */
 static const char *replace_definitions(const struct definitions *definitions, struct arena *arena,
                                        const char *line)
 {
@@ -127,19 +127,20 @@ static const char *replace_definitions(const struct definitions *definitions, st
     const size_t length = strlen(line);
     unsigned replaced = 0;
 
-    if (strchr(line, '$') == NULL || length >= sizeof(text))
+    if (strchr(line, '$') == nullptr || length >= sizeof(text))
         return line;
     memcpy(text, line, length + 1);
     for (size_t at = strcspn(text, "$\n"); text[at] == '$'; at += strcspn(text + at, "$\n")) {
         struct reference reference;
-        const char *value =
-            reference_at(text + at, &reference) ? value_of(definitions, arena, &reference) : NULL;
-        if (value == NULL) {
+        const char *value = reference_at(text + at, &reference)
+                                ? value_of(definitions, arena, &reference)
+                                : nullptr;
+        if (value == nullptr) {
             at++;
             continue;
         }
         if (replaced++ == REPLACED_MAX || !replace(text, at, reference.length, value))
-            return NULL;
+            return nullptr;
         /* ${_ENV NAME} was replaced by ${NAME}, an environment variable; do not expand it again. */
         at += reference.parameters_length > 0 ? strlen(value) : 0;
     }
@@ -185,7 +186,7 @@ static bool parse_numbers(struct sequence *ret, const char *at)
 {
     long numbers[NUMBERS_MAX] = {0};
     unsigned count = 0;
-    char *end = NULL;
+    char *end = nullptr;
 
     for (;; at = skip_blanks(end) + 1) {
         numbers[count] = strtol(at, &end, 0);
@@ -212,7 +213,7 @@ static bool sequence_begin(struct sequence *ret, const struct definitions *defin
     const char *at = line + 4;
 
     *ret = (struct sequence){0};
-    if ((!is_list && strncmp(line, "~SEQ", 4) != 0) || end == NULL)
+    if ((!is_list && strncmp(line, "~SEQ", 4) != 0) || end == nullptr)
         return false;
     ret->is_hexadecimal = !is_list && *at == 'x';
     at = skip_blanks(at + (ret->is_hexadecimal ? 1 : 0));
@@ -220,8 +221,8 @@ static bool sequence_begin(struct sequence *ret, const struct definitions *defin
         return false;
     at = replace_definitions(definitions, arena, arena_text(arena, at, (size_t)(end - at) + 1));
     ret->rest = skip_blanks(end + 1);
-    ret->values = is_list ? at : NULL;
-    return at != NULL && (is_list || parse_numbers(ret, at));
+    ret->values = is_list ? at : nullptr;
+    return at != nullptr && (is_list || parse_numbers(ret, at));
 }
 
 static bool next_number(struct sequence *sequence, struct definitions *definitions,
@@ -266,8 +267,8 @@ static bool next_values(struct sequence *sequence, struct definitions *definitio
 static bool sequence_next(struct sequence *sequence, struct definitions *definitions,
                           struct arena *arena)
 {
-    return sequence->values != NULL ? next_values(sequence, definitions, arena)
-                                    : next_number(sequence, definitions, arena);
+    return sequence->values != nullptr ? next_values(sequence, definitions, arena)
+                                       : next_number(sequence, definitions, arena);
 }
 
 #define LINES_MAX       20000 /* lines produced by expansion */
@@ -294,7 +295,7 @@ static void read_line(struct expand *expand, const struct place *place, const ch
 
 static bool is_refused(const struct expand *expand)
 {
-    return note_find_refusal(expand->notes) != NULL;
+    return note_find_refusal(expand->notes) != nullptr;
 }
 
 void expand_init(struct expand *expand, struct notes *notes, const char *id)
@@ -319,7 +320,7 @@ static size_t content_length(const char *line, size_t length, bool *is_quoted)
             i++;
         else if (!*is_quoted && (line[i] == '!' || line[i] == '#'))
             break;
-        if (strchr(" \t", line[i]) == NULL)
+        if (strchr(" \t", line[i]) == nullptr)
             end = i + 1;
     }
     return end;
@@ -360,11 +361,11 @@ static bool quote_ends(const struct text *text)
     const char *end = strchr(text->at, '"');
     unsigned lines = 0;
 
-    if (end == NULL)
+    if (end == nullptr)
         return false;
     for (const char *at = text->at; at < end; at++)
         lines += *at == '\n' ? 1 : 0;
-    return lines < QUOTE_LINES_MAX && strchr("\n#!", end[1 + strspn(end + 1, " \t")]) != NULL;
+    return lines < QUOTE_LINES_MAX && strchr("\n#!", end[1 + strspn(end + 1, " \t")]) != nullptr;
 }
 
 /* Removes a trailing backslash, and returns true if there was one. */
@@ -373,7 +374,7 @@ static bool is_continued(struct logical_line *line)
     if (line->length == 0 || line->text[line->length - 1] != '\\')
         return false;
     line->length--;
-    while (line->length > 0 && strchr(" \t", line->text[line->length - 1]) != NULL)
+    while (line->length > 0 && strchr(" \t", line->text[line->length - 1]) != nullptr)
         line->length--;
     line->text[line->length] = '\0';
     return true;
@@ -408,10 +409,10 @@ static void remember_id(struct expand *expand, const char *id, size_t length)
     if (expand->id_count < IDS_MAX)
         expand->ids[expand->id_count++] = arena_text(expand->notes->arena, id, length);
     else if (!expand->is_local)
-        note_refuse(expand->notes, NULL, "the @ID lines name more than %d hosts", IDS_MAX);
+        note_refuse(expand->notes, nullptr, "the @ID lines name more than %d hosts", IDS_MAX);
 }
 
-/* Returns the text after @ID or @^ID, or NULL if the line is not for this host. */
+/* Returns the text after @ID or @^ID, or nullptr if the line is not for this host. */
 static const char *apply_condition(struct expand *expand, const char *line)
 {
     const bool is_reverse = line[1] == '^';
@@ -420,7 +421,7 @@ static const char *apply_condition(struct expand *expand, const char *line)
     const bool is_ours = strlen(expand->id) == length && memcmp(expand->id, id, length) == 0;
 
     remember_id(expand, id, length);
-    return is_ours != is_reverse ? id + length + strspn(id + length, " \t") : NULL;
+    return is_ours != is_reverse ? id + length + strspn(id + length, " \t") : nullptr;
 }
 
 static void read_sequence(struct expand *expand, const struct place *place, const char *line)
@@ -444,11 +445,11 @@ void expand_read_file(struct expand *expand, const char *path)
     const char *text = source_read(expand->notes->arena, path, &error);
     struct included *entry = arena_alloc(expand->notes->arena, sizeof(*entry));
 
-    if (entry != NULL) {
+    if (entry != nullptr) {
         *entry = (struct included){path, expand->included};
         expand->included = entry;
     }
-    if (text != NULL)
+    if (text != nullptr)
         expand_read(expand, path, source_clean(expand->notes->arena, text));
     else if (strcmp(error, SOURCE_TOO_LARGE) == 0)
         note_refuse(expand->notes, &(struct place){path, 0}, "%s", error);
@@ -472,7 +473,7 @@ static void read_include(struct expand *expand, const struct place *place, const
         if (is_part || !include_is_same(files.paths[i], expand->given, expand->given_count))
             expand_read_file(expand, files.paths[i]);
     /* In this host's own file, a wildcard without matches just means an empty directory. */
-    if (files.count > 0 || (expand->is_local && strchr(pattern, '*') != NULL))
+    if (files.count > 0 || (expand->is_local && strchr(pattern, '*') != nullptr))
         return;
     if (is_part)
         note_add(expand->notes, REVIEW_AT(*place),
@@ -495,13 +496,13 @@ static void read_lines(struct expand *expand, const struct place *place, const c
 
 static void read_statement(struct expand *expand, const struct place *place, const char *line)
 {
-    if (include_pattern(line) == NULL) {
+    if (include_pattern(line) == nullptr) {
         tree_add_line(&expand->tree, place, line);
         return;
     }
     const char *misprint = source_find_misprint(expand->notes->arena, line, 2);
 
-    if (misprint != NULL)
+    if (misprint != nullptr)
         note_refuse(expand->notes, place, "%s", misprint);
     else
         read_include(expand, place, include_pattern(line));
@@ -513,7 +514,7 @@ static void read_expanded(struct expand *expand, const struct place *place, cons
 
     if (line[0] == '@') {
         line = apply_condition(expand, line);
-        if (line != NULL)
+        if (line != nullptr)
             read_line(expand, place, line);
         return;
     }
@@ -524,12 +525,12 @@ static void read_expanded(struct expand *expand, const struct place *place, cons
         return;
     }
     const char *replaced = replace_definitions(&expand->definitions, arena, line);
-    if (replaced == NULL)
+    if (replaced == nullptr)
         note_refuse(expand->notes, place,
                     "the line needs more than %d substitutions, or grows beyond 16 KiB",
                     REPLACED_MAX);
     else if (replaced != line &&
-             (strchr(replaced, '\n') != NULL || strchr("@~", replaced[0]) != NULL))
+             (strchr(replaced, '\n') != nullptr || strchr("@~", replaced[0]) != nullptr))
         read_lines(expand, place, replaced);
     else
         read_statement(expand, place, replaced);
@@ -561,9 +562,9 @@ static void define_directory(struct expand *expand)
     const char *directory = "/etc/keepalived";
     char real[PATH_MAX];
 
-    if (base->directory != NULL && base->root != NULL && base->root[0] != '\0')
+    if (base->directory != nullptr && base->root != nullptr && base->root[0] != '\0')
         directory = base->directory + strnlen(base->directory, strlen(base->root));
-    else if (base->directory != NULL && realpath(base->directory, real) != NULL)
+    else if (base->directory != nullptr && realpath(base->directory, real) != nullptr)
         directory = arena_text(expand->notes->arena, real, strlen(real));
     set_definition(&expand->definitions, "_PWD", directory);
 }

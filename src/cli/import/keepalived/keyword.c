@@ -39,7 +39,7 @@ struct keyword {
 
 /* The top-level keywords other than the converted sections, which `tables` lists. */
 static const struct keyword sections[] = {
-    {"virtual_server virtual_server_group local_address_group ", CONVERTED, NULL},
+    {"virtual_server virtual_server_group local_address_group ", CONVERTED, nullptr},
     {"SSL net_namespace_ipvs ", INFO, "not needed without virtual_server."},
     {"static_ipaddress static_routes static_rules ", REVIEW,
      "not converted. Move it to the network configuration of the host. keepalived removes it "
@@ -57,14 +57,14 @@ static const struct keyword sections[] = {
      "not converted. Give each daemon its own port, control_socket and state_dir."},
     {"use_pid_dir ", INFO, "not needed. vipgossipd has no PID file."},
     {"child_wait_time ", INFO, "not needed."},
-    {NULL, CONVERTED, NULL},
+    {nullptr, CONVERTED, nullptr},
 };
 
 /* Unlisted global_defs keywords are ignored: they concern mail, logs, IPVS or the process. */
 static const struct keyword globals[] = {
     {"script_user default_interface vrrp_garp_master_refresh vrrp_startup_delay "
      "vrrp_delay_after_boot vrrp_down_timer_adverts vrrp_version ",
-     CONVERTED, NULL},
+     CONVERTED, nullptr},
     {"startup_script ", REVIEW,
      "not converted. Set ExecStartPre=+SCRIPT with 'systemctl edit vipgossipd'. The + runs it as "
      "root."},
@@ -87,7 +87,7 @@ static const struct keyword globals[] = {
     {"vrrp_garp_extra_if ", INFO, WHY_GARP_REFRESH},
     {"vrrp_mcast_group4 vrrp_mcast_group6 ", INFO, WHY_VRRP},
     {"vrrp_rt_priority ", INFO, "set realtime = true if the host is always busy."},
-    {NULL, CONVERTED, NULL},
+    {nullptr, CONVERTED, nullptr},
 };
 
 static const struct keyword instance[] = {
@@ -97,7 +97,7 @@ static const struct keyword instance[] = {
      "dont_track_primary track_script track_process track_file notify notify_master "
      "notify_backup notify_fault notify_stop garp_master_refresh use_vmac use_vmac_addr "
      "virtual_routes accept version down_timer_adverts ",
-     CONVERTED, NULL},
+     CONVERTED, nullptr},
     {"track_bfd ", REVIEW, WHY_BFD},
     {"notify_master_rx_lower_pri ", REVIEW,
      "not converted. The hook is called with the event reassert instead."},
@@ -128,32 +128,32 @@ static const struct keyword instance[] = {
     {"timer_expired_backup thread_timer_expired ", INFO,
      "not needed. pause_tolerance sets how long a silent holder keeps its VIPs."},
     {"debug ", INFO, "set log_level = debug for a detailed log."},
-    {NULL, CONVERTED, NULL},
+    {nullptr, CONVERTED, nullptr},
 };
 
 static const struct keyword group[] = {
-    {"group sync_group_tracking_weight ", CONVERTED, NULL},
+    {"group sync_group_tracking_weight ", CONVERTED, nullptr},
     {"global_tracking ", INFO, "not needed. A failed check moves the whole group."},
-    {NULL, CONVERTED, NULL},
+    {nullptr, CONVERTED, nullptr},
 };
 
 static const struct keyword script[] = {
-    {"script interval timeout weight rise fall user init_fail ", CONVERTED, NULL},
-    {NULL, CONVERTED, NULL},
+    {"script interval timeout weight rise fall user init_fail ", CONVERTED, nullptr},
+    {nullptr, CONVERTED, nullptr},
 };
 
 static const struct keyword process[] = {
-    {"process weight delay terminate_delay fork_delay ", CONVERTED, NULL},
+    {"process weight delay terminate_delay fork_delay ", CONVERTED, nullptr},
     {"quorum quorum_max param_match full_command ", REVIEW,
      "not converted. The check passes if any process has the name; use exec for more."},
-    {NULL, CONVERTED, NULL},
+    {nullptr, CONVERTED, nullptr},
 };
 
 static const struct keyword file[] = {
-    {"file weight ", CONVERTED, NULL},
+    {"file weight ", CONVERTED, nullptr},
     {"init_file ", REVIEW,
      "not converted. The file is not created, and a missing file counts as 0."},
-    {NULL, CONVERTED, NULL},
+    {nullptr, CONVERTED, nullptr},
 };
 
 static const struct {
@@ -167,9 +167,9 @@ static const struct {
 
 static const struct keyword *find(const struct keyword *table, const char *name)
 {
-    while (table->names != NULL && !value_is_in(table->names, name))
+    while (table->names != nullptr && !value_is_in(table->names, name))
         table++;
-    return table->names != NULL ? table : NULL;
+    return table->names != nullptr ? table : nullptr;
 }
 
 /* A sync group shares track_* and notify* with an instance, and users add others. */
@@ -177,7 +177,7 @@ static const struct keyword *find_in_section(const struct keyword *table, const 
 {
     const struct keyword *ret = find(table, name);
 
-    return ret == NULL && table == group ? find(instance, name) : ret;
+    return ret == nullptr && table == group ? find(instance, name) : ret;
 }
 
 static const struct keyword *table_of(const char *section)
@@ -185,23 +185,23 @@ static const struct keyword *table_of(const char *section)
     for (size_t i = 0; i < ARRAY_SIZE(tables); i++)
         if (strcmp(tables[i].section, section) == 0)
             return tables[i].keywords;
-    return NULL;
+    return nullptr;
 }
 
 static void note_keyword(struct notes *notes, const struct statement *statement,
                          const struct keyword *keyword, const void *subject)
 {
     const struct note what = {
-        .severity = keyword != NULL && keyword->handling == INFO ? NOTE_INFO : NOTE_REVIEW,
+        .severity = keyword != nullptr && keyword->handling == INFO ? NOTE_INFO : NOTE_REVIEW,
         .place = statement->place,
         .subject = subject,
     };
     const char *name = tree_quote(notes->arena, statement->words[0]);
     const char *misprint = source_find_misprint(notes->arena, name, 1);
 
-    if (keyword == NULL)
+    if (keyword == nullptr)
         note_add(notes, &what, "%.80s: skipped, because %s.", name,
-                 misprint != NULL ? misprint : "it is not a known keyword in this section");
+                 misprint != nullptr ? misprint : "it is not a known keyword in this section");
     else if (keyword->handling != CONVERTED)
         note_add(notes, &what, "%.80s: %s", name, keyword->reason);
 }
@@ -216,23 +216,23 @@ static bool is_off(const struct statement *statement)
 
 void keyword_note_sections(struct notes *notes, const struct statement *root)
 {
-    const struct statement *last = NULL;
+    const struct statement *last = nullptr;
     unsigned unknown = 0;
 
-    for (const struct statement *one = root->child; one != NULL; one = one->next) {
+    for (const struct statement *one = root->child; one != nullptr; one = one->next) {
         const struct keyword *table = table_of(one->words[0]);
         const struct keyword *known = find(sections, one->words[0]);
         /* Other sections have their keywords reported when they are converted. */
         if (table == group || table == globals)
-            keyword_note(notes, one, NULL);
-        if (table != NULL)
+            keyword_note(notes, one, nullptr);
+        if (table != nullptr)
             continue;
-        if (known != NULL || ++unknown <= UNKNOWN_SHOWN_MAX)
-            note_keyword(notes, one, known, NULL);
+        if (known != nullptr || ++unknown <= UNKNOWN_SHOWN_MAX)
+            note_keyword(notes, one, known, nullptr);
         else
             last = one;
     }
-    if (last != NULL)
+    if (last != nullptr)
         note_add(notes, REVIEW_AT(last->place),
                  "%u more unknown lines up to this one were skipped.", unknown - UNKNOWN_SHOWN_MAX);
 }
@@ -241,11 +241,11 @@ void keyword_note(struct notes *notes, const struct statement *section, const vo
 {
     const struct keyword *table = table_of(section->words[0]);
 
-    for (const struct statement *one = section->child; table != NULL && one != NULL;
+    for (const struct statement *one = section->child; table != nullptr && one != nullptr;
          one = one->next) {
         const struct keyword *known = find_in_section(table, one->words[0]);
 
-        if (!is_off(one) && (known != NULL || table != globals))
+        if (!is_off(one) && (known != nullptr || table != globals))
             note_keyword(notes, one, known, subject);
     }
 }
@@ -254,7 +254,7 @@ static void refuse_misprint(struct notes *notes, const struct statement *stateme
 {
     const char *misprint = source_find_misprint(notes->arena, statement->text, words);
 
-    if (misprint != NULL)
+    if (misprint != nullptr)
         note_refuse(notes, &statement->place, "%s", misprint);
 }
 
@@ -262,24 +262,25 @@ static void refuse_misprint(struct notes *notes, const struct statement *stateme
 static void refuse_in_setting(struct notes *notes, const struct statement *setting,
                               const struct keyword *keyword)
 {
-    if (keyword == NULL || keyword->handling != CONVERTED ||
+    if (keyword == nullptr || keyword->handling != CONVERTED ||
         value_is_in(VALUE_UNUSED, setting->words[0]))
         return;
     refuse_misprint(notes, setting, 2);
-    for (const struct statement *entry = setting->child; entry != NULL; entry = entry->next)
+    for (const struct statement *entry = setting->child; entry != nullptr; entry = entry->next)
         if (strncmp(entry->text, "//", 2) != 0)
             refuse_misprint(notes, entry, UINT_MAX);
 }
 
 void keyword_refuse_misprints(struct notes *notes, const struct statement *root)
 {
-    for (const struct statement *section = root->child; section != NULL; section = section->next) {
+    for (const struct statement *section = root->child; section != nullptr;
+         section = section->next) {
         const struct keyword *table = table_of(section->words[0]);
 
-        if (table == NULL)
+        if (table == nullptr)
             continue;
         refuse_misprint(notes, section, table == globals ? 1 : 2);
-        for (const struct statement *one = section->child; one != NULL; one = one->next)
+        for (const struct statement *one = section->child; one != nullptr; one = one->next)
             refuse_in_setting(notes, one, find_in_section(table, one->words[0]));
     }
 }

@@ -42,7 +42,7 @@ static unsigned parse_option(const struct statement *line, unsigned word, struct
 
 static const struct statement *find_last(const struct statement *section, const char *keyword)
 {
-    const struct statement *ret = NULL;
+    const struct statement *ret = nullptr;
 
     EACH_STATEMENT (one, section, keyword)
         ret = one;
@@ -53,7 +53,7 @@ static const char *find_text(const struct statement *section, const char *keywor
 {
     const struct statement *found = find_last(section, keyword);
 
-    return found != NULL && found->word_count > 1 ? found->words[1] : NULL;
+    return found != nullptr && found->word_count > 1 ? found->words[1] : nullptr;
 }
 
 /* Like find_text(), but returns "" for a bare keyword, and `otherwise` for a missing one. */
@@ -62,7 +62,7 @@ static const char *find_argument(const struct statement *section, const char *ke
 {
     const struct statement *found = find_last(section, keyword);
 
-    return found != NULL ? tree_word(found, 1) : otherwise;
+    return found != nullptr ? tree_word(found, 1) : otherwise;
 }
 
 /* Returns `otherwise` for a value that is missing, or that keepalived rejects. So does
@@ -85,20 +85,20 @@ static const struct statement *block_of(const struct statement *section, const c
 {
     const struct statement *found = find_last(section, keyword);
 
-    return found != NULL ? found->child : NULL;
+    return found != nullptr ? found->child : nullptr;
 }
 
 /* Reads the entries of all `keyword` blocks. A line may hold several entries. */
 static const struct member *read_members(struct arena *arena, const struct statement *section,
                                          const char *keyword)
 {
-    const struct member *ret = NULL, **end = &ret;
+    const struct member *ret = nullptr, **end = &ret;
     struct member *member;
 
     EACH_STATEMENT (block, section, keyword) {
-        for (const struct statement *line = block->child; line != NULL; line = line->next) {
-            for (unsigned i = 0;
-                 i < line->word_count && (member = arena_alloc(arena, sizeof(*member))) != NULL;) {
+        for (const struct statement *line = block->child; line != nullptr; line = line->next) {
+            for (unsigned i = 0; i < line->word_count &&
+                                 (member = arena_alloc(arena, sizeof(*member))) != nullptr;) {
                 *member = (struct member){.statement = line, .text = line->words[i++]};
                 member->is_address = value_address(arena, member->text, &member->value);
                 while (value_is_in(OPTIONS, tree_word(line, i)))
@@ -132,26 +132,26 @@ static struct instance read_instance(struct arena *arena, const struct statement
     struct instance ret = {
         .unit = read_unit(arena, section),
         .place = section->place,
-        .interface = find_argument(section, "interface", NULL),
+        .interface = find_argument(section, "interface", nullptr),
         .router_id_text = find_text(section, "virtual_router_id"),
         .priority_text = find_text(section, "priority"),
-        .nopreempt = find_last(section, "nopreempt") != NULL,
+        .nopreempt = find_last(section, "nopreempt") != nullptr,
         .dont_track_primary = find_last(section, "dont_track_primary"),
-        .has_vmac_addr = find_last(section, "use_vmac_addr") != NULL,
+        .has_vmac_addr = find_last(section, "use_vmac_addr") != nullptr,
         .preempt_delay_ms = value_ms(arena, find_text(section, "preempt_delay"), 0),
         .delay_includes_wait = host->is_container,
         .advert_ms = value_ms(arena, find_text(section, "advert_int"), ADVERT_DEFAULT_MS),
         .down_adverts = parse_down_adverts(arena, find_text(section, "down_timer_adverts"),
                                            host->globals.down_adverts),
         .version = parse_version(arena, find_text(section, "version"), 0),
-        .strict_mode = find_argument(section, "strict_mode", NULL),
-        .has_ah = auth != NULL && strcmp(find_argument(auth, "auth_type", ""), "AH") == 0,
-        .refresh = find_argument(section, "garp_master_refresh", NULL),
+        .strict_mode = find_argument(section, "strict_mode", nullptr),
+        .has_ah = auth != nullptr && strcmp(find_argument(auth, "auth_type", ""), "AH") == 0,
+        .refresh = find_argument(section, "garp_master_refresh", nullptr),
         .unicast_source = find_text(section, "unicast_src_ip"),
         .multicast_source = find_text(section, "mcast_src_ip"),
         .vmac = find_last(section, "use_vmac"),
         .virtual_device =
-            find_argument(section, "use_vmac", find_argument(section, "use_ipvlan", NULL)),
+            find_argument(section, "use_vmac", find_argument(section, "use_ipvlan", nullptr)),
         .addresses = read_members(arena, section, "virtual_ipaddress"),
         .excluded_addresses = read_members(arena, section, "virtual_ipaddress_excluded"),
         .peers = read_members(arena, section, "unicast_peer"),
@@ -162,12 +162,13 @@ static struct instance read_instance(struct arena *arena, const struct statement
         ret.unit.notify_name = IMAGE_INSTANCE;
     ret.router_id = value_number(arena, ret.router_id_text, 0);
     ret.priority = value_number(arena, ret.priority_text, 0);
-    if (ret.priority_text == NULL && state != NULL && strcmp(state, "MASTER") == 0)
+    if (ret.priority_text == nullptr && state != nullptr && strcmp(state, "MASTER") == 0)
         ret.priority = PRIORITY_OWNER;
     else if (ret.priority < 1 || ret.priority > PRIORITY_OWNER)
         ret.priority = PRIORITY_DEFAULT;
-    ret.starts_as_master = state != NULL ? strcmp(value_with_defaults(arena, state), "MASTER") == 0
-                                         : ret.priority == PRIORITY_OWNER;
+    ret.starts_as_master = state != nullptr
+                               ? strcmp(value_with_defaults(arena, state), "MASTER") == 0
+                               : ret.priority == PRIORITY_OWNER;
     return ret;
 }
 
@@ -184,7 +185,7 @@ static struct tracked read_tracked(struct arena *arena, const struct statement *
         ret.timeout_ms = value_ms(arena, find_text(section, "timeout"), 0);
         ret.rise = value_number(arena, find_text(section, "rise"), 1);
         ret.fall = value_number(arena, find_text(section, "fall"), 1);
-        ret.init_fail = find_last(section, "init_fail") != NULL;
+        ret.init_fail = find_last(section, "init_fail") != nullptr;
     } else if (strcmp(section->words[0], "vrrp_track_process") == 0) {
         const int64_t delay_ms = value_ms(arena, find_text(section, "delay"), 0);
 
@@ -197,7 +198,7 @@ static struct tracked read_tracked(struct arena *arena, const struct statement *
     } else {
         ret.kind = TRACK_FILE;
         ret.path = find_text(section, "file");
-        ret.init_file = find_last(section, "init_file") != NULL;
+        ret.init_file = find_last(section, "init_file") != nullptr;
         ret.has_old_keyword = strcmp(section->words[0], "vrrp_track_file") == 0;
     }
     return ret;
@@ -213,16 +214,16 @@ static void read_longest(struct arena *arena, const struct statement *section, c
 
 static void read_globals(struct arena *arena, const struct statement *section, struct globals *ret)
 {
-    if (find_text(section, "router_id") != NULL)
+    if (find_text(section, "router_id") != nullptr)
         ret->router_id = find_text(section, "router_id");
-    if (find_last(section, "script_user") != NULL)
+    if (find_last(section, "script_user") != nullptr)
         ret->script_user = find_last(section, "script_user");
     ret->default_interface = find_argument(section, "default_interface", ret->default_interface);
     ret->refresh = find_argument(section, "vrrp_garp_master_refresh", ret->refresh);
     ret->down_adverts =
         parse_down_adverts(arena, find_text(section, "vrrp_down_timer_adverts"), ret->down_adverts);
     ret->version = parse_version(arena, find_text(section, "vrrp_version"), ret->version);
-    ret->is_strict |= find_last(section, "vrrp_strict") != NULL;
+    ret->is_strict |= find_last(section, "vrrp_strict") != nullptr;
     read_longest(arena, section, "vrrp_startup_delay", &ret->startup_delay_ms);
     read_longest(arena, section, "vrrp_delay_after_boot", &ret->delay_after_boot_ms);
 }
@@ -233,30 +234,30 @@ void model_read(struct arena *arena, struct host *host)
     const struct sync_group **groups = &host->groups;
     const struct tracked **objects = &host->tracked;
 
-    for (const struct statement *one = host->root->child; one != NULL; one = one->next) {
+    for (const struct statement *one = host->root->child; one != nullptr; one = one->next) {
         if (strcmp(one->words[0], "global_defs") == 0) {
             read_globals(arena, one, &host->globals);
         } else if (strcmp(one->words[0], "vrrp_instance") == 0) {
             struct instance *instance = arena_alloc(arena, sizeof(*instance));
-            if (instance == NULL)
+            if (instance == nullptr)
                 return;
             *instance = read_instance(arena, one, host);
             *instances = instance;
             instances = &instance->next;
         } else if (strcmp(one->words[0], "vrrp_sync_group") == 0) {
             struct sync_group *group = arena_alloc(arena, sizeof(*group));
-            if (group == NULL)
+            if (group == nullptr)
                 return;
-            *group = (struct sync_group){.unit = read_unit(arena, one),
-                                         .members = block_of(one, "group"),
-                                         .uses_weights =
-                                             find_last(one, "sync_group_tracking_weight") != NULL};
+            *group = (struct sync_group){
+                .unit = read_unit(arena, one),
+                .members = block_of(one, "group"),
+                .uses_weights = find_last(one, "sync_group_tracking_weight") != nullptr};
             *groups = group;
             groups = &group->next;
         } else if (value_is_in("vrrp_script vrrp_track_process track_file vrrp_track_file ",
                                one->words[0])) {
             struct tracked *object = arena_alloc(arena, sizeof(*object));
-            if (object == NULL)
+            if (object == nullptr)
                 return;
             *object = read_tracked(arena, one);
             *objects = object;

@@ -37,10 +37,10 @@ struct member {
     const char *text;
     bool is_address;
     struct value_address value;
-    const char *device; /* NULL: the instance's interface */
+    const char *device; /* nullptr: the instance's interface */
     const char *label;
     bool has_vmac;
-    const char *weight; /* NULL: the tracked object's own weight */
+    const char *weight; /* nullptr: the tracked object's own weight */
     bool is_reverse;
 };
 
@@ -64,7 +64,7 @@ struct instance {
     const struct instance *next;
     struct unit unit;
     struct place place;
-    const char *interface; /* NULL: default_interface */
+    const char *interface; /* nullptr: default_interface */
     const char *router_id_text;
     int router_id;
     const char *priority_text;
@@ -77,14 +77,14 @@ struct instance {
     int64_t advert_ms;
     int down_adverts;        /* 0: not set, here or in an earlier global_defs */
     int version;             /* 0: not set */
-    const char *strict_mode; /* its argument; NULL: not set */
+    const char *strict_mode; /* its argument; nullptr: not set */
     bool has_ah;             /* auth_type AH */
     const char *refresh;
     const char *unicast_source;
     const char *multicast_source;
     const struct statement *dont_track_primary;
-    const struct statement *vmac; /* the use_vmac line, or NULL */
-    const char *virtual_device;   /* argument of use_vmac or use_ipvlan; NULL: neither is set */
+    const struct statement *vmac; /* the use_vmac line, or nullptr */
+    const char *virtual_device;   /* argument of use_vmac or use_ipvlan; nullptr: neither is set */
     const struct member *addresses;
     const struct member *excluded_addresses;
     const struct member *peers;
@@ -110,7 +110,7 @@ struct tracked {
     bool init_file;
 };
 
-/* Each member is NULL or 0 unless global_defs sets it. */
+/* Each member is nullptr or 0 unless global_defs sets it. */
 struct globals {
     const char *router_id;
     const char *default_interface;

@@ -11,7 +11,7 @@
 
 static bool is_ipv6(const struct member *member)
 {
-    return member != NULL && member->is_address && member->value.ip.family == AF_INET6;
+    return member != nullptr && member->is_address && member->value.ip.family == AF_INET6;
 }
 
 static bool is_version_3(const struct instance *instance, const struct globals *globals)
@@ -50,7 +50,7 @@ static int64_t compute_return_ms(const struct instance *instance, const struct t
 struct timers timers_compute(const struct instance *instance, const struct globals *globals)
 {
     const bool is_v3 = is_version_3(instance, globals);
-    const bool is_strict = instance->strict_mode != NULL
+    const bool is_strict = instance->strict_mode != nullptr
                                ? !value_is_in("false off no ", instance->strict_mode)
                                : globals->is_strict;
     const int adverts =

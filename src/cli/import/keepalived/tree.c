@@ -37,14 +37,14 @@ const char *tree_quote(struct arena *arena, const char *text)
 
 const struct statement *tree_find(const struct statement *first, const char *keyword)
 {
-    while (first != NULL && strcmp(first->words[0], keyword) != 0)
+    while (first != nullptr && strcmp(first->words[0], keyword) != 0)
         first = first->next;
     return first;
 }
 
 static const struct statement *section_of(const struct statement *statement)
 {
-    while (statement->parent->parent != NULL)
+    while (statement->parent->parent != nullptr)
         statement = statement->parent;
     return statement;
 }
@@ -54,9 +54,9 @@ bool tree_comes_after(const struct statement *statement, const struct statement 
     const struct statement *wanted = section_of(statement);
     const struct statement *one = section_of(other)->next;
 
-    while (one != NULL && one != wanted)
+    while (one != nullptr && one != wanted)
         one = one->next;
-    return one != NULL;
+    return one != nullptr;
 }
 
 /* Returns true for keywords that are valid only at top level. Inside a block they reveal a missing
@@ -74,11 +74,11 @@ static struct statement *statement_new(struct arena *arena, const struct line *l
     struct statement *ret = arena_alloc(arena, sizeof(*ret));
     size_t length = (size_t)(line->at - line->begin);
 
-    if (words == NULL || ret == NULL)
-        return NULL;
+    if (words == nullptr || ret == nullptr)
+        return nullptr;
     for (unsigned i = 0; i < line->count; i++)
         words[i] = arena_text(arena, line->words[i], strlen(line->words[i]));
-    while (length > 0 && strchr(" \t", line->begin[length - 1]) != NULL)
+    while (length > 0 && strchr(" \t", line->begin[length - 1]) != nullptr)
         length--;
     ret->words = words;
     ret->word_count = line->count;
@@ -89,11 +89,11 @@ static struct statement *statement_new(struct arena *arena, const struct line *l
 /* Appends the words read so far to the open block, as one statement. */
 static void end_statement(struct tree *tree, const struct place *place, struct line *line)
 {
-    struct statement *one = line->count > 0 ? statement_new(tree->arena, line) : NULL;
+    struct statement *one = line->count > 0 ? statement_new(tree->arena, line) : nullptr;
 
     line->count = 0;
     line->used = 0;
-    if (one == NULL)
+    if (one == nullptr)
         return;
     if (tree->depth > 0 && is_section(one->words[0])) {
         tree->missing_brace = tree->missing_brace.line == 0 ? *place : tree->missing_brace;
@@ -102,7 +102,7 @@ static void end_statement(struct tree *tree, const struct place *place, struct l
     }
     one->place = *place;
     one->parent = tree->open;
-    if (tree->open->child == NULL)
+    if (tree->open->child == nullptr)
         tree->open->child = one;
     else
         tree->open->last_child->next = one;
@@ -112,7 +112,7 @@ static void end_statement(struct tree *tree, const struct place *place, struct l
 /* Opens a block for the preceding statement, which may be on an earlier line. */
 static void open_block(struct tree *tree)
 {
-    if (tree->open->last_child == NULL || tree->depth == DEPTH_MAX) {
+    if (tree->open->last_child == nullptr || tree->depth == DEPTH_MAX) {
         tree->ignored_depth++;
         return;
     }
@@ -145,8 +145,8 @@ static size_t variable_length(const char *at)
     static const char *const kinds[][2] = {{"${", "}"}, {"{{", "}}"}, {"{%", "%}"}};
 
     for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
-        const char *end = strncmp(at, kinds[i][0], 2) == 0 ? strstr(at, kinds[i][1]) : NULL;
-        if (end != NULL)
+        const char *end = strncmp(at, kinds[i][0], 2) == 0 ? strstr(at, kinds[i][1]) : nullptr;
+        if (end != nullptr)
             return (size_t)(end - at) + strlen(kinds[i][1]);
     }
     return 0;
@@ -167,16 +167,16 @@ static size_t quoted_length(const char *at)
 static void read_word(struct line *line)
 {
     line->words[line->count++] = line->text + line->used;
-    while (*line->at != '\0' && strchr(" \t\n", *line->at) == NULL) {
+    while (*line->at != '\0' && strchr(" \t\n", *line->at) == nullptr) {
         const size_t variable = variable_length(line->at);
-        const size_t quoted = strchr("\"'", *line->at) != NULL ? quoted_length(line->at) : 0;
+        const size_t quoted = strchr("\"'", *line->at) != nullptr ? quoted_length(line->at) : 0;
         if (quoted > 0) {
             line->at++;
             copy(line, quoted - 2);
             line->at++;
         } else if (variable > 0) {
             copy(line, variable);
-        } else if (strchr("{}", *line->at) != NULL) {
+        } else if (strchr("{}", *line->at) != nullptr) {
             break;
         } else if (*line->at == '"') {
             line->at++; /* drop an unmatched quote */
@@ -197,9 +197,9 @@ void tree_add_line(struct tree *tree, const struct place *place, const char *tex
     if (strlen(text) >= LINE_BYTES_MAX)
         return;
     while (*line.at != '\0') {
-        if (strchr(" \t\n", *line.at) != NULL) {
+        if (strchr(" \t\n", *line.at) != nullptr) {
             line.at++;
-        } else if (variable_length(line.at) == 0 && strchr("{}", *line.at) != NULL) {
+        } else if (variable_length(line.at) == 0 && strchr("{}", *line.at) != nullptr) {
             end_statement(tree, place, &line);
             if (*line.at++ == '{')
                 open_block(tree);

@@ -35,11 +35,11 @@ void tree_init(struct tree *tree, struct arena *arena);
 /* Parses one line, which must be free of comments. A block may begin and end within the line. */
 void tree_add_line(struct tree *tree, const struct place *place, const char *line);
 
-/* Returns the first statement from `first` on that has this keyword, or NULL. */
+/* Returns the first statement from `first` on that has this keyword, or nullptr. */
 const struct statement *tree_find(const struct statement *first, const char *keyword);
 
-#define EACH_STATEMENT(one, block, keyword)                                                 \
-    for (const struct statement *(one) = tree_find((block)->child, keyword); (one) != NULL; \
+#define EACH_STATEMENT(one, block, keyword)                                                    \
+    for (const struct statement *(one) = tree_find((block)->child, keyword); (one) != nullptr; \
          (one) = tree_find((one)->next, keyword))
 
 /* Returns true if the section that contains `statement` follows the one that contains `other`. */

@@ -24,7 +24,7 @@ struct plan_script {
 
 static bool is_inline(const struct program *program)
 {
-    return program->reliance.is_found && program->reliance.place.file == NULL;
+    return program->reliance.is_found && program->reliance.place.file == nullptr;
 }
 
 static const char *name_of(struct plan *plan, const struct program *program,
@@ -56,11 +56,11 @@ void advice_record(struct plan *plan, const struct program *program, const struc
     const char *name = name_of(plan, program, use);
     struct plan_script **at = &plan->scripts;
 
-    while (*at != NULL && !is_same(*at, name, program, use))
+    while (*at != nullptr && !is_same(*at, name, program, use))
         at = &(*at)->next;
-    if (*at == NULL) {
+    if (*at == nullptr) {
         *at = arena_alloc(plan->arena, sizeof(**at));
-        if (*at != NULL)
+        if (*at != nullptr)
             **at = (struct plan_script){.name = name, .program = *program, .use = *use};
         return;
     }
@@ -74,7 +74,7 @@ void advice_record(struct plan *plan, const struct program *program, const struc
 
 bool advice_has_mention(const struct plan *plan)
 {
-    for (const struct plan_script *one = plan->scripts; one != NULL; one = one->next)
+    for (const struct plan_script *one = plan->scripts; one != nullptr; one = one->next)
         if (one->program.reliance.is_found)
             return true;
     return false;
@@ -97,7 +97,7 @@ static const char *advise_never(const struct plan *plan, bool keeps_a_weight)
     for (unsigned i = 0; i < plan->vip_count; i++)
         preempts |= plan_preempts(&plan->vips[i]);
     if (!preempts)
-        return NULL;
+        return nullptr;
     return arena_format(plan->arena,
                         "For a database, set preempt_delay = never in its vip section, or a "
                         "repaired node takes the VIP back with old data.%s",
@@ -197,7 +197,7 @@ static const char *advise_delay(const struct plan *plan)
 {
     int64_t longest_ms = 0;
 
-    for (const struct plan_script *one = plan->scripts; one != NULL; one = one->next) {
+    for (const struct plan_script *one = plan->scripts; one != nullptr; one = one->next) {
         if (one->use.role != SCRIPT_NOTIFY && program_may_stop(&one->program))
             return advice_stay_away(plan);
         if (one->use.backup_vips != 0 && delay_needed_by(one) > longest_ms)
@@ -225,7 +225,7 @@ static void note_slow(struct plan *plan, const struct plan_script *script, const
                      "%.200s gets BACKUP, and sleeps or starts a replication. A returning node "
                      "takes VIP %s after %s even if that has not finished, so writes can be lost. "
                      "%s",
-                     file != NULL ? file : program_quote(plan, script->use.statement), vip->name,
+                     file != nullptr ? file : program_quote(plan, script->use.statement), vip->name,
                      value_duration(plan->arena, wait_ms), advice);
     }
 }
@@ -238,7 +238,7 @@ static void note_variables(struct plan *plan, const struct plan_vip *vip)
 
         if (plan_preempts(vip) && instance->delay_includes_wait &&
             instance->preempt_delay_ms < vip->preempt_delay_ms)
-            note_add(plan->notes, REVIEW_OF(NULL),
+            note_add(plan->notes, REVIEW_OF(nullptr),
                      "If you use the variables instead of this file, set "
                      "VIPGOSSIP_PREEMPT_DELAY=%s too. A returning keepalived waits that long "
                      "before it preempts.",
@@ -262,7 +262,7 @@ static void note_startup_delay(struct plan *plan, const struct statement *settin
 static void note_startup_delays(struct plan *plan, const struct host *host)
 {
     EACH_STATEMENT (section, host->root, "global_defs")
-        for (const struct statement *one = section->child; one != NULL; one = one->next)
+        for (const struct statement *one = section->child; one != nullptr; one = one->next)
             if (value_is_in("vrrp_startup_delay vrrp_delay_after_boot ", one->words[0]))
                 note_startup_delay(plan, one);
 }
@@ -276,7 +276,7 @@ static void note_unequal_delays(struct plan *plan)
         const struct globals *globals = &plan->hosts[i].globals;
 
         if (globals->startup_delay_ms < longest_ms && globals->delay_after_boot_ms < longest_ms) {
-            note_add(plan->notes, REVIEW_OF(NULL),
+            note_add(plan->notes, REVIEW_OF(nullptr),
                      "The hosts have different startup delays, but this file gives all of them "
                      "the longest, %s. After a power cut, another host may then get the VIP. To "
                      "keep each host's delay, run 'vipgossip import' on each host.",
@@ -290,7 +290,7 @@ void advice_add_notes(struct plan *plan)
 {
     const char *delay = advise_delay(plan);
 
-    for (const struct plan_script *one = plan->scripts; one != NULL; one = one->next) {
+    for (const struct plan_script *one = plan->scripts; one != nullptr; one = one->next) {
         if (one->use.role != SCRIPT_OF_SERVER && program_may_stop(&one->program))
             note_stop(plan, one);
         if (one->program.reliance.is_slow)

@@ -30,8 +30,8 @@ void advice_record(struct plan *plan, const struct program *program, const struc
 /* Returns true if a recorded script mentions keepalived. */
 bool advice_has_mention(const struct plan *plan);
 
-/* Returns the step that keeps a repaired database away, as a stopped keepalived did, or NULL if no
- * VIP preempts. */
+/* Returns the step that keeps a repaired database away, as a stopped keepalived did, or nullptr if
+ * no VIP preempts. */
 const char *advice_stay_away(const struct plan *plan);
 
 /* Adds the notes about the recorded scripts. Call it after plan_priorities(). */

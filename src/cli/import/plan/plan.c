@@ -36,7 +36,7 @@ bool plan_sees_interface(const struct plan *plan, unsigned node, const char *int
 static bool is_host_address(const struct plan *plan, const struct local_address *address,
                             const char *interface)
 {
-    if (interface != NULL && strcmp(address->interface, interface) != 0)
+    if (interface != nullptr && strcmp(address->interface, interface) != 0)
         return false;
     for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++)
         if (plan_vip_has(vip, address->value.text))
@@ -47,7 +47,7 @@ static bool is_host_address(const struct plan *plan, const struct local_address 
 bool plan_has_host_address(const struct plan *plan, const char *interface, int family)
 {
     interface = value_with_defaults(plan->arena, interface);
-    for (const struct local_address *one = plan->local_addresses; one != NULL; one = one->next)
+    for (const struct local_address *one = plan->local_addresses; one != nullptr; one = one->next)
         if ((family == AF_UNSPEC || one->value.ip.family == family) &&
             is_host_address(plan, one, interface))
             return true;
@@ -57,8 +57,8 @@ bool plan_has_host_address(const struct plan *plan, const char *interface, int f
 bool plan_is_on_link(const struct plan *plan, const char *interface,
                      const struct value_address *address)
 {
-    interface = interface != NULL ? value_with_defaults(plan->arena, interface) : NULL;
-    for (const struct local_address *one = plan->local_addresses; one != NULL; one = one->next)
+    interface = interface != nullptr ? value_with_defaults(plan->arena, interface) : nullptr;
+    for (const struct local_address *one = plan->local_addresses; one != nullptr; one = one->next)
         if (conf_same_network(&address->ip, &one->value.ip, one->value.prefix) &&
             is_host_address(plan, one, interface))
             return true;
@@ -69,7 +69,7 @@ static size_t count_of(const char *const *list)
 {
     size_t count = 0;
 
-    while (list != NULL && list[count] != NULL)
+    while (list != nullptr && list[count] != nullptr)
         count++;
     return count;
 }
@@ -80,18 +80,18 @@ const char **plan_concat(struct plan *plan, const char *const *first, const char
     const size_t count = head + count_of(second);
     const char **ret = arena_alloc(plan->arena, (count + 1) * sizeof(*ret));
 
-    for (size_t i = 0; ret != NULL && i < count; i++)
+    for (size_t i = 0; ret != nullptr && i < count; i++)
         ret[i] = i < head ? first[i] : second[i - head];
     return ret;
 }
 
 bool plan_lists_equal(const char *const *a, const char *const *b)
 {
-    while (*a != NULL && *b != NULL && strcmp(*a, *b) == 0) {
+    while (*a != nullptr && *b != nullptr && strcmp(*a, *b) == 0) {
         a++;
         b++;
     }
-    return *a == NULL && *b == NULL;
+    return *a == nullptr && *b == nullptr;
 }
 
 const char *plan_name(struct arena *arena, const char *text)
@@ -101,7 +101,7 @@ const char *plan_name(struct arena *arena, const char *text)
 
     text = value_with_defaults(arena, text);
     for (; *text != '\0' && length < CONF_NAME_MAX; text++)
-        if (strchr(NAME_CHARACTERS, *text) != NULL)
+        if (strchr(NAME_CHARACTERS, *text) != nullptr)
             name[length++] = *text;
         else if (length > 0 && name[length - 1] != '-')
             name[length++] = '-';
@@ -113,12 +113,12 @@ const char *plan_name(struct arena *arena, const char *text)
 const struct tracked *plan_find_tracked(const struct plan *plan, unsigned node,
                                         enum track_kind kind, const char *name)
 {
-    const struct tracked *ret = NULL;
+    const struct tracked *ret = nullptr;
 
     for (const struct host *host = plan->hosts; host < plan->hosts + plan->host_count; host++) {
-        for (const struct tracked *one = host->tracked; one != NULL; one = one->next)
+        for (const struct tracked *one = host->tracked; one != nullptr; one = one->next)
             if (file_applies_to(host, node) && one->kind == kind && strcmp(one->name, name) == 0 &&
-                (ret == NULL || (ret->has_old_keyword && !one->has_old_keyword)))
+                (ret == nullptr || (ret->has_old_keyword && !one->has_old_keyword)))
                 ret = one;
     }
     return ret;
@@ -131,15 +131,15 @@ struct globals plan_globals(const struct plan *plan, unsigned node)
     for (const struct host *host = plan->hosts; host < plan->hosts + plan->host_count; host++) {
         if (!file_applies_to(host, node))
             continue;
-        if (host->globals.default_interface != NULL)
+        if (host->globals.default_interface != nullptr)
             ret.default_interface = host->globals.default_interface;
-        if (host->globals.refresh != NULL)
+        if (host->globals.refresh != nullptr)
             ret.refresh = host->globals.refresh;
-        if (host->globals.script_user != NULL)
+        if (host->globals.script_user != nullptr)
             ret.script_user = host->globals.script_user;
         /* vrrp_down_timer_adverts applies only to the instances below it. For a file that has
          * instances, model_read() has seen to that. */
-        if (host->globals.down_adverts != 0 && host->instances == NULL)
+        if (host->globals.down_adverts != 0 && host->instances == nullptr)
             ret.down_adverts = host->globals.down_adverts;
         if (host->globals.version != 0)
             ret.version = host->globals.version;
@@ -199,8 +199,8 @@ uint32_t plan_find_companions(const struct plan *plan, const struct plan_vip *vi
 {
     uint32_t ret = UINT32_C(1) << (vip - plan->vips);
 
-    for (unsigned i = 0; i < plan->vip_count && vip->group != NULL; i++)
-        if (plan->vips[i].group != NULL && strcmp(plan->vips[i].group, vip->group) == 0 &&
+    for (unsigned i = 0; i < plan->vip_count && vip->group != nullptr; i++)
+        if (plan->vips[i].group != nullptr && strcmp(plan->vips[i].group, vip->group) == 0 &&
             plan->vips[i].candidates == vip->candidates)
             ret |= UINT32_C(1) << i;
     return ret;
@@ -208,7 +208,7 @@ uint32_t plan_find_companions(const struct plan *plan, const struct plan_vip *vi
 
 static bool has_member(const struct sync_group *group, const char *name)
 {
-    for (const struct statement *one = group->members; one != NULL; one = one->next)
+    for (const struct statement *one = group->members; one != nullptr; one = one->next)
         if (value_is_among(one->words, one->word_count, name))
             return true;
     return false;
@@ -220,24 +220,24 @@ const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,
     for (unsigned i = 0; i < plan->host_count; i++) {
         const struct host *host = &plan->hosts[i];
         for (const struct sync_group *group = host->groups;
-             file_applies_to(host, node) && group != NULL; group = group->next)
+             file_applies_to(host, node) && group != nullptr; group = group->next)
             if (has_member(group, instance->unit.name))
                 return group;
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *plan_interface(const struct plan *plan, unsigned node, const struct instance *instance)
 {
     const char *own = instance->interface;
 
-    return own != NULL ? own : plan_globals(plan, node).default_interface;
+    return own != nullptr ? own : plan_globals(plan, node).default_interface;
 }
 
 /* Returns true if keepalived creates an interface of that name for the instance. */
 static bool makes_device(struct arena *arena, const struct instance *instance, const char *name)
 {
-    return instance->virtual_device != NULL &&
+    return instance->virtual_device != nullptr &&
            (strcmp(name, instance->virtual_device) == 0 ||
             strcmp(name, arena_format(arena, "vrrp.%d", instance->router_id)) == 0);
 }
@@ -245,7 +245,7 @@ static bool makes_device(struct arena *arena, const struct instance *instance, c
 const char *plan_device(const struct plan *plan, unsigned node, const char *name)
 {
     for (const struct host *host = plan->hosts; host < plan->hosts + plan->host_count; host++) {
-        for (const struct instance *one = host->instances; one != NULL; one = one->next)
+        for (const struct instance *one = host->instances; one != nullptr; one = one->next)
             if (file_applies_to(host, node) && makes_device(plan->arena, one, name))
                 return plan_interface(plan, node, one);
     }

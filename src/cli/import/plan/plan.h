@@ -39,15 +39,15 @@ struct plan_vip {
     const char *name;
     struct plan_address *addresses; /* room for CONF_ADDRESSES_MAX */
     unsigned address_count;
-    const struct instance *instances[NODES_MAX]; /* per node; NULL: the node lacks this VIP */
+    const struct instance *instances[NODES_MAX]; /* per node; nullptr: the node lacks this VIP */
     const char *devices[NODES_MAX];
     const char *macs[NODES_MAX]; /* "": the device's own MAC address */
     uint64_t candidates;         /* bit per node that has an instance */
     int priorities[NODES_MAX];
     int bonus[NODES_MAX];  /* added by keepalived's weights while every check passes */
-    const char *group;     /* NULL: none */
-    const char *interface; /* NULL: chosen by the routing table */
-    const char *mac;       /* NULL: none */
+    const char *group;     /* nullptr: none */
+    const char *interface; /* nullptr: chosen by the routing table */
+    const char *mac;       /* nullptr: none */
     const char *routes[CONF_ROUTES_MAX];
     unsigned route_count;
     bool source;    /* the host may use the VIP as a source address */
@@ -60,10 +60,10 @@ struct plan_vip {
 struct plan_check {
     const char *name;
     const char *key;      /* the kind of check: "exec", "process"... */
-    const char **values;  /* the values of `key`; ends with NULL */
+    const char **values;  /* the values of `key`; ends with nullptr */
     const char **exec;    /* an equivalent command, for when a shell wrapper is needed */
-    const char *user;     /* NULL: needs no privileges */
-    const char *interval; /* a template variable, in seconds; may be NULL */
+    const char *user;     /* nullptr: needs no privileges */
+    const char *interval; /* a template variable, in seconds; may be nullptr */
     int64_t interval_ms;
     int64_t timeout_ms; /* 0: default */
     int rise;
@@ -85,7 +85,7 @@ struct plan_notify {
     unsigned vip;
     const char *when; /* title of the notify section, such as "master" */
     const char **exec;
-    const char *user; /* NULL: needs no privileges */
+    const char *user; /* nullptr: needs no privileges */
 };
 
 struct plan {
@@ -99,7 +99,7 @@ struct plan {
     unsigned join_count;
     const char *heartbeat_interfaces[CONF_PATHS_MAX];
     unsigned heartbeat_interface_count;
-    const struct local_address *local_addresses; /* NULL unless this host's own file was given */
+    const struct local_address *local_addresses; /* nullptr unless this host's own file was given */
     struct plan_vip vips[VIPS_MAX];
     unsigned vip_count;
     unsigned address_count; /* total for all VIPs */
@@ -133,18 +133,19 @@ bool plan_sees_interface(const struct plan *plan, unsigned node, const char *int
 bool plan_has_host_address(const struct plan *plan, const char *interface, int family);
 
 /* Returns true if `address` is in the network of one of this host's own addresses on `interface`,
- * or on any interface if that is NULL. */
+ * or on any interface if that is nullptr. */
 bool plan_is_on_link(const struct plan *plan, const char *interface,
                      const struct value_address *address);
 
 /* Reduces `text` to a name that vipgossip.conf accepts. The result may be "". */
 const char *plan_name(struct arena *arena, const char *text);
 
-/* Concatenates two NULL-terminated lists; `second` may be NULL. Returns NULL if out of memory. */
+/* Concatenates two nullptr-terminated lists; `second` may be nullptr. Returns nullptr if out of
+ * memory. */
 const char **plan_concat(struct plan *plan, const char *const *first, const char *const *second);
 bool plan_lists_equal(const char *const *a, const char *const *b);
 
-/* Returns the tracked object of that kind and name in the node's files, or NULL. */
+/* Returns the tracked object of that kind and name in the node's files, or nullptr. */
 const struct tracked *plan_find_tracked(const struct plan *plan, unsigned node,
                                         enum track_kind kind, const char *name);
 
@@ -157,7 +158,7 @@ int64_t plan_startup_delay_ms(const struct plan *plan);
 
 struct timers plan_timers(const struct plan *plan, unsigned node, const struct instance *instance);
 
-/* Returns the sync group of an instance, or NULL. */
+/* Returns the sync group of an instance, or nullptr. */
 const struct sync_group *plan_group_of(const struct plan *plan, unsigned node,
                                        const struct instance *instance);
 

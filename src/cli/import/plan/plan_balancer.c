@@ -18,12 +18,12 @@ struct noted_ports {
     unsigned count;
 };
 
-/* Returns the first statement of the block whose keyword is in `keywords`, or NULL. */
+/* Returns the first statement of the block whose keyword is in `keywords`, or nullptr. */
 static const struct statement *find_child(const struct statement *block, const char *keywords)
 {
-    const struct statement *one = block != NULL ? block->child : NULL;
+    const struct statement *one = block != nullptr ? block->child : nullptr;
 
-    while (one != NULL && !value_is_in(keywords, one->words[0]))
+    while (one != nullptr && !value_is_in(keywords, one->words[0]))
         one = one->next;
     return one;
 }
@@ -34,9 +34,9 @@ static int find_port(struct arena *arena, const struct statement *server)
     const struct statement *checker = find_child(server, "TCP_CHECK HTTP_GET SSL_GET SMTP_CHECK ");
     const struct statement *own = find_child(checker, "connect_port ");
     const struct statement *protocol = find_child(server->parent, "protocol ");
-    int port = own != NULL ? value_number(arena, tree_word(own, 1), 0) : 0;
+    int port = own != nullptr ? value_number(arena, tree_word(own, 1), 0) : 0;
 
-    if (checker == NULL && protocol != NULL && strcmp(tree_word(protocol, 1), "TCP") != 0)
+    if (checker == nullptr && protocol != nullptr && strcmp(tree_word(protocol, 1), "TCP") != 0)
         return 0;
     if (port == 0)
         port = value_number(arena, tree_word(server, 2), 0);
@@ -62,7 +62,7 @@ static void add_check_steps(struct arena *arena, const struct statement *server,
                             struct note_steps *steps)
 {
     const struct statement *deeper = find_child(server, "HTTP_GET SSL_GET SMTP_CHECK MISC_CHECK ");
-    const bool is_v6 = strchr(tree_word(server, 1), ':') != NULL;
+    const bool is_v6 = strchr(tree_word(server, 1), ':') != nullptr;
     const char *loopback = is_v6 ? "[::1]" : "127.0.0.1";
 
     if (port == 0) {
@@ -77,14 +77,14 @@ static void add_check_steps(struct arena *arena, const struct statement *server,
                                   "If the service does not listen on %s, use each host's own "
                                   "address instead.",
                                   loopback));
-    if (deeper != NULL)
+    if (deeper != nullptr)
         note_step(steps, arena_format(arena,
                                       "%s tested more than the port. To do so too, use http or "
                                       "exec instead of tcp.",
                                       deeper->words[0]));
 }
 
-/* `script` is the server's notify_down, the quorum_down of its virtual_server, or NULL. */
+/* `script` is the server's notify_down, the quorum_down of its virtual_server, or nullptr. */
 static void note_script(struct plan *plan, const struct statement *server,
                         const struct statement *script, struct noted_ports *ports)
 {
@@ -92,7 +92,7 @@ static void note_script(struct plan *plan, const struct statement *server,
     struct note what = {.severity = NOTE_REVIEW};
     struct program program;
 
-    if (script == NULL || !program_search(plan, script, &program) || !program_may_stop(&program))
+    if (script == nullptr || !program_search(plan, script, &program) || !program_may_stop(&program))
         return;
     advice_record(plan, &program,
                   &(struct script_use){.role = SCRIPT_OF_SERVER, .statement = script});
@@ -129,13 +129,13 @@ static void note_balancing(struct plan *plan, const struct statement *section)
 
 void plan_balancer(struct plan *plan)
 {
-    const struct statement *first = NULL;
+    const struct statement *first = nullptr;
     struct noted_ports ports = {.count = 0};
 
     for (unsigned i = 0; i < plan->host_count; i++) {
         const struct statement *root = plan->hosts[i].root;
 
-        if (first == NULL)
+        if (first == nullptr)
             first = find_child(root, "virtual_server virtual_server_group local_address_group ");
         EACH_STATEMENT (section, root, "virtual_server") {
             EACH_STATEMENT (server, section, "real_server") {
@@ -144,6 +144,6 @@ void plan_balancer(struct plan *plan)
             }
         }
     }
-    if (first != NULL)
+    if (first != nullptr)
         note_balancing(plan, first);
 }

@@ -22,7 +22,7 @@
 struct track {
     enum track_kind kind;
     struct member member;
-    const struct tracked *definition; /* NULL for an interface */
+    const struct tracked *definition; /* nullptr for an interface */
     unsigned vip;
     unsigned node;
     int weight; /* keepalived's weight; 0: a failure is a fault */
@@ -40,23 +40,24 @@ struct track {
 #define FILE_IS_ZERO "! grep -qsv '^[[:blank:]]*0*[[:blank:]]*$' \"$1\""
 #define HAS_CARRIER  "ip -o link show dev \"$1\" | grep -q LOWER_UP"
 
-#define LIST(...)         \
-    (const char *const[]) \
-    {                     \
-        __VA_ARGS__, NULL \
+#define LIST(...)            \
+    (const char *const[])    \
+    {                        \
+        __VA_ARGS__, nullptr \
     }
 
 /* The section that defines each kind; an interface needs none. */
-static const char *const sections[TRACK_KINDS] = {"vrrp_script", "vrrp_track_process", NULL,
+static const char *const sections[TRACK_KINDS] = {"vrrp_script", "vrrp_track_process", nullptr,
                                                   "track_file"};
 
 static void find_weight(struct plan *plan, struct track *track)
 {
-    const struct statement *own = track->definition != NULL ? track->definition->weight : NULL;
+    const struct statement *own =
+        track->definition != nullptr ? track->definition->weight : nullptr;
     const char *text = track->member.weight;
 
     track->is_reverse = track->member.is_reverse;
-    if (text == NULL && own != NULL) {
+    if (text == nullptr && own != nullptr) {
         text = tree_word(own, 1);
         track->is_reverse |= strcmp(tree_word(own, 2), "reverse") == 0;
     }
@@ -80,7 +81,7 @@ static bool track_find(struct plan *plan, struct track *track)
 
     track->definition = plan_find_tracked(plan, track->node, track->kind, track->member.text);
     find_weight(plan, track);
-    if (track->definition != NULL &&
+    if (track->definition != nullptr &&
         tree_comes_after(track->definition->section, track->member.statement)) {
         note_add(plan->notes, INFO_AT(track->member.statement->place),
                  "%s %.64s: keepalived ignores it, because its %s comes later in the file, and so "
@@ -89,7 +90,7 @@ static bool track_find(struct plan *plan, struct track *track)
                  track->definition->section->words[0]);
         return false;
     }
-    if (section == NULL || track->definition != NULL)
+    if (section == nullptr || track->definition != nullptr)
         return true;
     note_add(plan->notes, REVIEW_AT(track->member.statement->place),
              "%s %.64s: not converted, because no %s has that name. If another file defines it, "
@@ -101,8 +102,8 @@ static bool track_find(struct plan *plan, struct track *track)
 static const char **equivalent_command(struct plan *plan, const char *key, const char *value)
 {
     if (strcmp(key, "process") == 0)
-        return plan_concat(plan, LIST("/usr/bin/env", "pidof", "-x", value), NULL);
-    return plan_concat(plan, LIST("/bin/sh", "-c", HAS_CARRIER, "sh", value), NULL);
+        return plan_concat(plan, LIST("/usr/bin/env", "pidof", "-x", value), nullptr);
+    return plan_concat(plan, LIST("/bin/sh", "-c", HAS_CARRIER, "sh", value), nullptr);
 }
 
 static void read_timing(struct plan *plan, const struct tracked *script, struct plan_check *ret)
@@ -116,8 +117,9 @@ static void read_timing(struct plan *plan, const struct tracked *script, struct 
     ret->fall = script->fall;
     ret->rises_at_start = script->init_fail;
     /* An interval such as ${NAME:-3} can remain a variable in the result. */
-    if (seconds != NULL && value_variable(seconds, &variable) && seconds[variable.length] == '\0' &&
-        variable.word_length > 0 && strspn(variable.word, "0123456789") == variable.word_length)
+    if (seconds != nullptr && value_variable(seconds, &variable) &&
+        seconds[variable.length] == '\0' && variable.word_length > 0 &&
+        strspn(variable.word, "0123456789") == variable.word_length)
         ret->interval = seconds;
 }
 
@@ -125,7 +127,7 @@ static void use_builtin(struct plan *plan, const struct builtin_check *builtin,
                         struct plan_check *ret)
 {
     ret->key = builtin->key;
-    ret->values = plan_concat(plan, LIST(builtin->value), NULL);
+    ret->values = plan_concat(plan, LIST(builtin->value), nullptr);
     ret->accepts_any_status = builtin->accepts_any_status;
     ret->is_insecure = builtin->is_insecure;
     if (builtin->timeout_ms > 0 && builtin->timeout_ms < ret->timeout_ms)
@@ -137,7 +139,7 @@ static void use_builtin(struct plan *plan, const struct builtin_check *builtin,
         ret->exec = plan_concat(plan,
                                 LIST("/bin/bash", "-c", "</dev/tcp/\"$(echo \"$1\" | tr : /)\"",
                                      "bash", builtin->value),
-                                NULL);
+                                nullptr);
 }
 
 static bool convert_script(struct plan *plan, const struct track *track, struct plan_check *ret)
@@ -149,7 +151,7 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
     struct program program;
     struct builtin_check builtin;
 
-    if (site.statement == NULL) {
+    if (site.statement == nullptr) {
         note_add(plan->notes, REVIEW_AT(track->definition->section->place),
                  "vrrp_script %.64s: not converted, because it has no script.", track->member.text);
         return false;
@@ -180,10 +182,10 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
 static void convert_process(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
     const char *path = track->definition->path;
-    const char *name = path != NULL ? basename(path) : "";
+    const char *name = path != nullptr ? basename(path) : "";
 
     ret->key = "process";
-    ret->values = name[0] != '\0' ? plan_concat(plan, LIST(name), NULL) : NULL;
+    ret->values = name[0] != '\0' ? plan_concat(plan, LIST(name), nullptr) : nullptr;
     ret->exec = equivalent_command(plan, ret->key, name);
     ret->rise = track->definition->rise;
     ret->fall = track->definition->fall;
@@ -205,12 +207,12 @@ static void convert_interface(struct plan *plan, const struct track *track, stru
         ret->rise = (int)value_clamp(listen_ms / CHECK_INTERVAL_MIN_MS, 1, CHECK_COUNT_MAX);
     }
     ret->values =
-        value_is_interface(plan->arena, name) ? plan_concat(plan, LIST(name), NULL) : NULL;
+        value_is_interface(plan->arena, name) ? plan_concat(plan, LIST(name), nullptr) : nullptr;
     ret->exec = equivalent_command(plan, ret->key, name);
 }
 
-/* Returns the user that a track_file's check needs, or NULL. An unreadable file would count as 0.
- * keepalived creates an init_file with mode 0600. */
+/* Returns the user that a track_file's check needs, or nullptr. An unreadable file would count as
+ * 0. keepalived creates an init_file with mode 0600. */
 static const char *choose_reader(struct plan *plan, const struct tracked *file)
 {
     const enum local_access found = local_find_access(file->path);
@@ -227,16 +229,16 @@ static const char *choose_reader(struct plan *plan, const struct tracked *file)
                  "%.200s does not exist here. If only root can read it later, it counts as 0; give "
                  "its check a `user` in that case.",
                  file->path);
-    return NULL;
+    return nullptr;
 }
 
 static void convert_file(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
     const char *path = track->definition->path;
 
-    if (path != NULL) {
+    if (path != nullptr) {
         ret->values = ret->exec =
-            plan_concat(plan, LIST("/bin/sh", "-c", FILE_IS_ZERO, "sh", path), NULL);
+            plan_concat(plan, LIST("/bin/sh", "-c", FILE_IS_ZERO, "sh", path), nullptr);
         ret->user = choose_reader(plan, track->definition);
     }
     if (track->weight != 0)
@@ -280,10 +282,10 @@ static bool track_convert(struct plan *plan, const struct track *track, struct p
         convert_interface(plan, track, ret);
     else if (!convert_script(plan, track, ret))
         return false;
-    if (track->definition != NULL)
-        keyword_note(plan->notes, track->definition->section, NULL);
+    if (track->definition != nullptr)
+        keyword_note(plan->notes, track->definition->section, nullptr);
     limit_timing(plan, track, ret);
-    if (ret->values != NULL && ret->exec != NULL)
+    if (ret->values != nullptr && ret->exec != nullptr)
         return true;
     note_add(plan->notes, REVIEW_AT(track->member.statement->place),
              "%s %.64s: not converted, because it names nothing that can be checked.",
@@ -300,7 +302,7 @@ struct collection {
 
 static bool texts_equal(const char *a, const char *b)
 {
-    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+    return a == nullptr || b == nullptr ? a == b : strcmp(a, b) == 0;
 }
 
 /* Compares everything but the VIPs and the nodes. */
@@ -325,8 +327,8 @@ static bool wrap_in_shell(struct plan *plan, struct plan_check *check, const cha
     check->accepts_any_status = false;
     check->is_insecure = false;
     check->values = check->exec =
-        plan_concat(plan, (const char *const[]){"/bin/sh", "-c", line, "sh", NULL}, check->exec);
-    return check->values != NULL;
+        plan_concat(plan, (const char *const[]){"/bin/sh", "-c", line, "sh", nullptr}, check->exec);
+    return check->values != nullptr;
 }
 
 /* Inverts a check. With `reverse` and no weight, keepalived treats success as a fault. */
@@ -342,7 +344,7 @@ static bool invert_check(struct plan *plan, struct plan_check *check)
 
 static void note_too_many(struct plan *plan, const char *name)
 {
-    note_refuse(plan->notes, NULL, "%s exceeds the limit of %d checks", name, CHECKS_MAX);
+    note_refuse(plan->notes, nullptr, "%s exceeds the limit of %d checks", name, CHECKS_MAX);
 }
 
 static void collect_check(struct collection *all, const struct track *track,
@@ -379,7 +381,7 @@ static bool apply_weight_rules(struct plan *plan, struct track *track, const str
     const struct instance *instance = plan->vips[track->vip].instances[track->node];
     const struct sync_group *group = plan_group_of(plan, track->node, instance);
     const bool is_owner = instance->priority == PRIORITY_OWNER;
-    const bool is_synced = group != NULL && section == &instance->unit && !group->uses_weights &&
+    const bool is_synced = group != nullptr && section == &instance->unit && !group->uses_weights &&
                            track->kind != TRACK_PROCESS;
     const bool is_plain_file =
         track->kind == TRACK_FILE && track->weight == -1 && track->is_reverse;
@@ -413,7 +415,7 @@ static void convert_track_entry(struct collection *all, struct track track,
     const bool is_interface = track.kind == TRACK_INTERFACE;
     struct plan_check check;
 
-    if (note_find_refusal(plan->notes) != NULL)
+    if (note_find_refusal(plan->notes) != nullptr)
         return;
     if (is_interface)
         track.member.text = plan_device(plan, track.node, track.member.text);
@@ -434,7 +436,8 @@ static void convert_track_blocks(struct collection *all, struct track track,
                                  const struct unit *section)
 {
     for (track.kind = 0; track.kind < TRACK_KINDS; track.kind++) {
-        for (const struct member *one = section->tracks[track.kind]; one != NULL; one = one->next) {
+        for (const struct member *one = section->tracks[track.kind]; one != nullptr;
+             one = one->next) {
             track.member = *one;
             convert_track_entry(all, track, section);
         }
@@ -456,13 +459,13 @@ static void track_primary(struct collection *all, struct track track,
         if (vip->instances[track.node] != instance ||
             strcmp(vip->devices[track.node], track.member.text) != 0)
             continue;
-        if (instance->dont_track_primary != NULL)
+        if (instance->dont_track_primary != nullptr)
             note_add(all->plan->notes, REVIEW_AT(instance->dont_track_primary->place),
                      "dont_track_primary: not converted. A node never holds a VIP whose own "
                      "interface has no carrier.");
         return;
     }
-    if (track.member.text[0] != '\0' && instance->dont_track_primary == NULL)
+    if (track.member.text[0] != '\0' && instance->dont_track_primary == nullptr)
         convert_track_entry(all, track, &instance->unit);
 }
 
@@ -525,7 +528,7 @@ void plan_checks(struct plan *plan)
             track_primary(&all, track, instance);
             convert_track_blocks(&all, track, &instance->unit);
             const struct sync_group *group = plan_group_of(plan, node, instance);
-            if (group != NULL)
+            if (group != nullptr)
                 convert_track_blocks(&all, track, &group->unit);
         }
         for (unsigned i = 0; i < all.count; i++)

@@ -13,7 +13,7 @@ static const struct unit *unit_of(const struct plan *plan, const struct plan_vip
 {
     const struct sync_group *group = plan_group_of(plan, node, vip->instances[node]);
 
-    return group != NULL ? &group->unit : &vip->instances[node]->unit;
+    return group != nullptr ? &group->unit : &vip->instances[node]->unit;
 }
 
 /* Returns true if both VIPs have the same candidates, and move together on all of them. */
@@ -46,7 +46,7 @@ void plan_groups(struct plan *plan)
 
             if (j == i || !move_together(plan, i < j ? vip : other, i < j ? other : vip))
                 continue;
-            if (vip->group == NULL)
+            if (vip->group == nullptr)
                 vip->group = vip->name;
             if (strcmp(other->name, vip->group) < 0)
                 vip->group = other->name;
@@ -90,7 +90,7 @@ static void convert_priority(struct plan *plan, struct plan_vip *vip, unsigned n
     const int limit = base == PRIORITY_OWNER ? PRIORITY_OWNER : PRIORITY_OWNER - 1;
 
     vip->priorities[node] = (int)value_clamp(passing, 1, limit);
-    if (text != NULL && (value_is_template(text) || value_number(plan->arena, text, 0) != base))
+    if (text != nullptr && (value_is_template(text) || value_number(plan->arena, text, 0) != base))
         note_add(plan->notes, &what,
                  "priority %.64s is not a fixed number from 1 to 255. The result uses %d.", text,
                  base);
@@ -244,7 +244,7 @@ static int common_priority(const struct plan *plan, unsigned node)
     for (unsigned i = 0; i < plan->vip_count; i++) {
         const struct plan_vip *vip = &plan->vips[i];
 
-        if (vip->instances[node] == NULL)
+        if (vip->instances[node] == nullptr)
             continue;
         if (ret > 0 && ret != vip->priorities[node])
             return 0;

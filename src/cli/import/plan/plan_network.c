@@ -18,7 +18,7 @@ struct links {
 /* Returns true if the instance has a unicast_peer address that can be used in `join`. */
 static bool is_unicast(const struct instance *instance)
 {
-    for (const struct member *member = instance->peers; member != NULL; member = member->next)
+    for (const struct member *member = instance->peers; member != nullptr; member = member->next)
         if (member->is_address && !conf_address_is_link_local_v6(&member->value.ip))
             return true;
     return false;
@@ -27,7 +27,7 @@ static bool is_unicast(const struct instance *instance)
 static bool has_vip_on(const struct plan *plan, unsigned node, const char *interface)
 {
     for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++)
-        if (vip->instances[node] != NULL && strcmp(vip->devices[node], interface) == 0)
+        if (vip->instances[node] != nullptr && strcmp(vip->devices[node], interface) == 0)
             return true;
     return false;
 }
@@ -87,7 +87,7 @@ static unsigned find_link(const struct links *links, const char *name)
 
 static void add_link(struct plan *plan, struct links *links, const char *name)
 {
-    if (name != NULL && value_is_interface(plan->arena, name) && !conf_is_routed(name) &&
+    if (name != nullptr && value_is_interface(plan->arena, name) && !conf_is_routed(name) &&
         find_link(links, name) == links->count)
         links->names[links->count++] = name;
 }
@@ -97,7 +97,7 @@ static void add_vip_links(struct plan *plan, struct links *links, unsigned node,
     for (const struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++)
         if ((vip->addresses[0].value.ip.family == AF_INET6) == (family == AF_INET6))
             add_link(plan, links,
-                     vip->instances[node] != NULL ? vip->devices[node] : vip->interface);
+                     vip->instances[node] != nullptr ? vip->devices[node] : vip->interface);
 }
 
 /*
@@ -118,7 +118,7 @@ static void retain_vrrp_links(struct plan *plan, unsigned node)
         const struct instance *instance = vip->instances[node];
 
         /* Skip unicast instances of a closed cluster: it uses the nodes' listed addresses. */
-        if (instance != NULL && (plan->join_count > 0 || !is_unicast(instance)))
+        if (instance != nullptr && (plan->join_count > 0 || !is_unicast(instance)))
             add_link(plan, &vrrp, plan_interface(plan, node, instance));
     }
     for (unsigned i = 0; i < vrrp.count; i++) {
@@ -141,7 +141,7 @@ static bool is_link_shared(struct plan *plan, const struct plan_vip *vip, unsign
 {
     const struct instance *instance = vip->instances[node];
 
-    for (const struct member *member = instance->peers; member != NULL; member = member->next)
+    for (const struct member *member = instance->peers; member != nullptr; member = member->next)
         if (member->is_address && plan_is_on_link(plan, vip->devices[node], &member->value))
             return true;
     return !is_unicast(instance) &&
@@ -156,7 +156,7 @@ static void note_floating(struct plan *plan, const struct plan_vip *vip, unsigne
     const char *device = vip->devices[node];
 
     if (!plan_sees_interface(plan, node, device) || value_has_network(address) ||
-        conf_address_is_link_local_v6(&address->ip) || vip->mac != NULL ||
+        conf_address_is_link_local_v6(&address->ip) || vip->mac != nullptr ||
         !plan_has_host_address(plan, device, address->ip.family) ||
         plan_is_on_link(plan, device, address) || is_link_shared(plan, vip, node))
         return;

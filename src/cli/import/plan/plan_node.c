@@ -51,16 +51,16 @@ static const char *name_of_file(struct plan *plan, const char *file)
 /* Returns the host's router_id, or "" if it is missing, a template, or copied from a sample. */
 static const char *router_id_of(struct plan *plan, const struct host *host)
 {
-    const char *id = NULL;
+    const char *id = nullptr;
 
     for (unsigned i = 0; i < plan->host_count; i++) {
         const struct host *one = &plan->hosts[i];
         /* global_defs and the instances may be in separate files. */
         const bool is_ours = one == host || (one->node < 0 && plan->node_count == 1);
-        if (is_ours && one->globals.router_id != NULL)
+        if (is_ours && one->globals.router_id != nullptr)
             id = one->globals.router_id;
     }
-    return id != NULL && strncmp(id, "LVS", 3) != 0 && !value_is_template(id)
+    return id != nullptr && strncmp(id, "LVS", 3) != 0 && !value_is_template(id)
                ? plan_name(plan->arena, id)
                : "";
 }
@@ -86,14 +86,14 @@ static void node_add_address(struct plan *plan, int node, const char *address)
 
 static bool has_address(const struct member *members, const char *address)
 {
-    for (const struct member *member = members; member != NULL; member = member->next)
+    for (const struct member *member = members; member != nullptr; member = member->next)
         if (member->is_address && strcmp(member->value.text, address) == 0)
             return true;
     return false;
 }
 
 /* Returns true if one of the host's instances before `end` lists `address` as a peer. If `end` is
- * NULL, searches all instances. */
+ * nullptr, searches all instances. */
 static bool host_has_peer(const struct host *host, const struct instance *end, const char *address)
 {
     for (const struct instance *one = host->instances; one != end; one = one->next)
@@ -112,7 +112,7 @@ static const char *source_of(struct plan *plan, const struct host *host,
 
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         const char *text = texts[i];
-        if (text != NULL && value_address(plan->arena, text, &address) &&
+        if (text != nullptr && value_address(plan->arena, text, &address) &&
             !conf_address_is_link_local_v6(&address.ip) &&
             !host_has_peer(host, instance, address.text))
             return arena_text(plan->arena, address.text, strlen(address.text));
@@ -123,7 +123,7 @@ static const char *source_of(struct plan *plan, const struct host *host,
 /* Returns the node that already has one of the host's source addresses, or -1. */
 static int node_of_sources(struct plan *plan, const struct host *host)
 {
-    for (const struct instance *instance = host->instances; instance != NULL;
+    for (const struct instance *instance = host->instances; instance != nullptr;
          instance = instance->next) {
         const int node = plan_find_node(plan, source_of(plan, host, instance));
         if (node >= 0)
@@ -136,11 +136,11 @@ static int node_of_sources(struct plan *plan, const struct host *host)
  * than two parts of one host's configuration. */
 static bool shares_vip(const struct host *a, const struct host *b)
 {
-    for (const struct instance *one = a->instances; one != NULL; one = one->next) {
-        for (const struct instance *other = b->instances; other != NULL; other = other->next) {
+    for (const struct instance *one = a->instances; one != nullptr; one = one->next) {
+        for (const struct instance *other = b->instances; other != nullptr; other = other->next) {
             if (strcmp(one->unit.name, other->unit.name) == 0)
                 return true;
-            for (const struct member *vip = one->addresses; vip != NULL; vip = vip->next)
+            for (const struct member *vip = one->addresses; vip != nullptr; vip = vip->next)
                 if (vip->is_address && has_address(other->addresses, vip->value.text))
                     return true;
         }
@@ -150,7 +150,7 @@ static bool shares_vip(const struct host *a, const struct host *b)
 
 static bool host_has_source(struct plan *plan, const struct host *host)
 {
-    for (const struct instance *instance = host->instances; instance != NULL;
+    for (const struct instance *instance = host->instances; instance != nullptr;
          instance = instance->next)
         if (source_of(plan, host, instance)[0] != '\0')
             return true;
@@ -177,7 +177,7 @@ static int node_of_split_file(struct plan *plan, const struct host *host)
 static bool is_name_free(const struct plan *plan, const char *name)
 {
     for (unsigned i = 0; i < plan->node_count; i++)
-        if (plan->nodes[i].name != NULL && strcmp(plan->nodes[i].name, name) == 0)
+        if (plan->nodes[i].name != nullptr && strcmp(plan->nodes[i].name, name) == 0)
             return false;
     return name[0] != '\0';
 }
@@ -193,7 +193,7 @@ static void name_node(struct plan *plan, const struct host *host)
         plan->node_count > 1 && is_alone_in_file(plan, host) ? name_of_file(plan, host->file) : "",
     };
 
-    for (size_t i = 0; node->name == NULL && i < ARRAY_SIZE(names); i++)
+    for (size_t i = 0; node->name == nullptr && i < ARRAY_SIZE(names); i++)
         if (is_name_free(plan, names[i]))
             node->name = names[i];
 }
@@ -204,7 +204,7 @@ static void assign_hosts(struct plan *plan)
     for (unsigned i = 0; i < plan->host_count; i++) {
         struct host *host = &plan->hosts[i];
         const struct instance *instance = host->instances;
-        if (instance == NULL)
+        if (instance == nullptr)
             continue;
         int node = node_of_sources(plan, host);
         if (node < 0)
@@ -212,7 +212,7 @@ static void assign_hosts(struct plan *plan)
         if (node < 0 && plan->node_count == NODES_MAX)
             continue;
         host->node = node >= 0 ? node : (int)plan->node_count++;
-        for (; instance != NULL; instance = instance->next) {
+        for (; instance != nullptr; instance = instance->next) {
             const char *source = source_of(plan, host, instance);
             if (source[0] != '\0')
                 node_add_address(plan, host->node, source);
@@ -224,7 +224,7 @@ static void assign_hosts(struct plan *plan)
 static bool is_peer_of(struct plan *plan, int node, const char *address)
 {
     for (unsigned i = 0; i < plan->host_count; i++)
-        if (plan->hosts[i].node == node && host_has_peer(&plan->hosts[i], NULL, address))
+        if (plan->hosts[i].node == node && host_has_peer(&plan->hosts[i], nullptr, address))
             return true;
     return false;
 }
@@ -233,26 +233,26 @@ static bool is_peer_of(struct plan *plan, int node, const char *address)
  * no node yet and is missing from this node's own list. */
 static void find_source(struct plan *plan, int node)
 {
-    const char *found = NULL;
+    const char *found = nullptr;
 
     for (unsigned i = 0; i < plan->host_count; i++) {
         if (plan->hosts[i].node == node)
             continue;
-        for (const struct instance *instance = plan->hosts[i].instances; instance != NULL;
+        for (const struct instance *instance = plan->hosts[i].instances; instance != nullptr;
              instance = instance->next) {
-            for (const struct member *member = instance->peers; member != NULL;
+            for (const struct member *member = instance->peers; member != nullptr;
                  member = member->next) {
                 if (!member->is_address || plan_find_node(plan, member->value.text) >= 0 ||
                     is_peer_of(plan, node, member->value.text) ||
-                    (found != NULL && strcmp(found, member->value.text) == 0))
+                    (found != nullptr && strcmp(found, member->value.text) == 0))
                     continue;
-                if (found != NULL)
+                if (found != nullptr)
                     return;
                 found = member->value.text;
             }
         }
     }
-    if (found != NULL)
+    if (found != nullptr)
         node_add_address(plan, node, found);
 }
 
@@ -263,7 +263,7 @@ static void join_add(struct plan *plan, const char *address)
     if (plan->join_count < NODES_MAX)
         plan->join[plan->join_count++] = arena_text(plan->arena, address, strlen(address));
     else
-        note_refuse(plan->notes, NULL, "there are more than %d peers", NODES_MAX);
+        note_refuse(plan->notes, nullptr, "there are more than %d peers", NODES_MAX);
 }
 
 /* Adds an instance's peers to `join`. Returns true if it has peers, and all are known nodes. */
@@ -271,7 +271,7 @@ static bool add_peers_to_join(struct plan *plan, const struct instance *instance
 {
     unsigned known = 0, count = 0;
 
-    for (const struct member *member = instance->peers; member != NULL; member = member->next) {
+    for (const struct member *member = instance->peers; member != nullptr; member = member->next) {
         const struct note what = {.severity = NOTE_REVIEW, .place = member->statement->place};
 
         if (!member->is_address)
@@ -292,11 +292,11 @@ static void complete_name(struct plan *plan, unsigned index)
     struct plan_node *node = &plan->nodes[index];
     struct value_address address;
 
-    if (node->name == NULL && node->address_count > 0 && is_name_free(plan, node->addresses[0]))
+    if (node->name == nullptr && node->address_count > 0 && is_name_free(plan, node->addresses[0]))
         node->name = node->addresses[0];
-    for (unsigned i = index + 1; node->name == NULL; i++) {
+    for (unsigned i = index + 1; node->name == nullptr; i++) {
         const char *name = arena_format(plan->arena, "node-%u", i);
-        node->name = is_name_free(plan, name) || plan->arena->is_full ? name : NULL;
+        node->name = is_name_free(plan, name) || plan->arena->is_full ? name : nullptr;
     }
     /* A file may be named after its host's address: 10.5.0.1.conf. */
     if (node->address_count == 0 && !plan_is_per_host(plan) &&
@@ -348,7 +348,7 @@ void plan_nodes(struct plan *plan)
             join_add(plan, plan->nodes[i].addresses[j]);
     }
     for (unsigned i = 0; i < plan->host_count; i++)
-        for (const struct instance *instance = plan->hosts[i].instances; instance != NULL;
+        for (const struct instance *instance = plan->hosts[i].instances; instance != nullptr;
              instance = instance->next)
             is_closed &= add_peers_to_join(plan, instance);
     if (is_closed)

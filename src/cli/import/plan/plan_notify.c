@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-/* The state for each of model_notify_keywords; NULL: every state. */
-static const char *const states[NOTIFY_KINDS] = {"master", "backup", "fault", "stop", NULL};
+/* The state for each of model_notify_keywords; nullptr: every state. */
+static const char *const states[NOTIFY_KINDS] = {"master", "backup", "fault", "stop", nullptr};
 
 /* One notify keyword of a VIP's instance or sync group. */
 struct slot {
@@ -22,15 +22,15 @@ static const struct unit *section_of(const struct plan *plan, const struct slot 
 {
     const struct instance *instance = plan->vips[vip].instances[node];
 
-    if (instance == NULL)
-        return NULL;
+    if (instance == nullptr)
+        return nullptr;
     if (!slot->is_of_group)
         return &instance->unit;
     const struct sync_group *group = plan_group_of(plan, node, instance);
-    return group != NULL ? &group->unit : NULL;
+    return group != nullptr ? &group->unit : nullptr;
 }
 
-/* Returns the node's script for this notify keyword; `exec` is NULL if there is none. */
+/* Returns the node's script for this notify keyword; `exec` is nullptr if there is none. */
 static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, unsigned node)
 {
     const struct unit *section = section_of(plan, slot, slot->vip, node);
@@ -42,8 +42,8 @@ static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, 
     for (unsigned vip = 0; vip < slot->vip; vip++)
         if (section_of(plan, slot, vip, node) == section)
             return ret;
-    site.statement = section != NULL ? section->notifies[slot->kind] : NULL;
-    if (site.statement == NULL || !program_read(plan, &site, &program))
+    site.statement = section != nullptr ? section->notifies[slot->kind] : nullptr;
+    if (site.statement == nullptr || !program_read(plan, &site, &program))
         return ret;
     program_note_user(plan, &program, &site.statement->place);
     advice_record(plan, &program,
@@ -52,21 +52,21 @@ static struct plan_notify read_slot(struct plan *plan, const struct slot *slot, 
                                        .backup_vips = (uint32_t)gets_backup << slot->vip});
     ret.user = program.user;
     ret.exec = program.exec;
-    if (ret.when == NULL) {
+    if (ret.when == nullptr) {
         ret.when = slot->is_of_group ? "group" : "any";
         ret.exec = plan_concat(plan, program.exec,
                                (const char *const[]){slot->is_of_group ? "GROUP" : "INSTANCE",
-                                                     section->notify_name, NULL});
+                                                     section->notify_name, nullptr});
     }
     return ret;
 }
 
 static bool is_same(const struct plan_notify *a, const struct plan_notify *b)
 {
-    if (a->exec == NULL || b->exec == NULL)
+    if (a->exec == nullptr || b->exec == nullptr)
         return a->exec == b->exec;
     return plan_lists_equal(a->exec, b->exec) &&
-           strcmp(a->user != NULL ? a->user : "", b->user != NULL ? b->user : "") == 0;
+           strcmp(a->user != nullptr ? a->user : "", b->user != nullptr ? b->user : "") == 0;
 }
 
 static void convert_slot(struct plan *plan, const struct slot *slot)
@@ -79,7 +79,7 @@ static void convert_slot(struct plan *plan, const struct slot *slot)
     for (unsigned node = first + 1; node < plan->node_count; node++) {
         const struct plan_notify other = read_slot(plan, slot, node);
 
-        if (vip->instances[node] != NULL && !is_same(&chosen, &other))
+        if (vip->instances[node] != nullptr && !is_same(&chosen, &other))
             note_add(
                 plan->notes, &what,
                 "%s: %s differs between %s and %s. The result follows %s on every node. To keep "
@@ -87,12 +87,12 @@ static void convert_slot(struct plan *plan, const struct slot *slot)
                 vip->name, model_notify_keywords[slot->kind], plan->nodes[first].name,
                 plan->nodes[node].name, plan->nodes[first].name);
     }
-    if (chosen.exec == NULL)
+    if (chosen.exec == nullptr)
         return;
     if (plan->notify_count < CONF_NOTIFIES_MAX)
         plan->notifies[plan->notify_count++] = chosen;
     else
-        note_refuse(plan->notes, NULL, "%s: %s exceeds the limit of %d scripts", vip->name,
+        note_refuse(plan->notes, nullptr, "%s: %s exceeds the limit of %d scripts", vip->name,
                     model_notify_keywords[slot->kind], CONF_NOTIFIES_MAX);
 }
 

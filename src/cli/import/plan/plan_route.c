@@ -18,7 +18,7 @@ struct route {
     bool is_on_vmac; /* the device is created by keepalived and has only the VIP */
 };
 
-/* Returns the field for the value of option `word`, or NULL if there is no such option. */
+/* Returns the field for the value of option `word`, or nullptr if there is no such option. */
 static const char **option_field(struct route *route, const char *word)
 {
     const struct {
@@ -36,7 +36,7 @@ static const char **option_field(struct route *route, const char *word)
     for (size_t i = 0; i < ARRAY_SIZE(words); i++)
         if (strcmp(words[i].word, word) == 0)
             return words[i].value;
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the canonical network ("10.8.0.0/16" or "default"), or "" if `text` is invalid. */
@@ -71,21 +71,21 @@ static bool read_route(struct plan *plan, unsigned node, const struct statement 
         const char **value = option_field(ret, word);
         if (strcmp(word, "onlink") == 0)
             ret->is_onlink = true;
-        else if (value != NULL)
+        else if (value != nullptr)
             *value = tree_word(line, ++i);
-        else if (ret->network == NULL && network_of(plan, word)[0] != '\0')
+        else if (ret->network == nullptr && network_of(plan, word)[0] != '\0')
             ret->network = word;
         else if (strcmp(word, "no_track") != 0)
             return false;
     }
-    if (ret->device != NULL) {
+    if (ret->device != nullptr) {
         const char *parent = plan_device(plan, node, ret->device);
 
         ret->is_on_vmac = strcmp(parent, ret->device) != 0;
         ret->device = parent;
     }
-    ret->network = ret->network != NULL ? network_of(plan, ret->network) : "";
-    return ret->network[0] != '\0' && (!ret->is_onlink || ret->gateway != NULL);
+    ret->network = ret->network != nullptr ? network_of(plan, ret->network) : "";
+    return ret->network[0] != '\0' && (!ret->is_onlink || ret->gateway != nullptr);
 }
 
 /* Chooses the instance's VIP for a route: the one with the route's source address, or else the one
@@ -93,16 +93,16 @@ static bool read_route(struct plan *plan, unsigned node, const struct statement 
 static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct instance *instance,
                                 const struct route *route)
 {
-    struct plan_vip *ret = NULL;
+    struct plan_vip *ret = nullptr;
 
     for (unsigned i = 0; i < plan->vip_count; i++) {
         struct plan_vip *vip = &plan->vips[i];
         if (vip->instances[node] != instance)
             continue;
-        if (route->source != NULL && plan_vip_has(vip, route->source))
+        if (route->source != nullptr && plan_vip_has(vip, route->source))
             return vip;
-        if (ret == NULL ||
-            (route->device != NULL && strcmp(vip->devices[node], route->device) == 0))
+        if (ret == nullptr ||
+            (route->device != nullptr && strcmp(vip->devices[node], route->device) == 0))
             ret = vip;
     }
     return ret;
@@ -110,7 +110,7 @@ static struct plan_vip *vip_for(struct plan *plan, unsigned node, const struct i
 
 static const char *format_option(struct plan *plan, const char *name, const char *value)
 {
-    return value != NULL ? arena_format(plan->arena, " %s %s", name, value) : "";
+    return value != nullptr ? arena_format(plan->arena, " %s %s", name, value) : "";
 }
 
 /* Formats a route. If the nodes name the interface differently, `dev` is omitted and each node
@@ -118,12 +118,12 @@ static const char *format_option(struct plan *plan, const char *name, const char
 static const char *format_route(struct plan *plan, const struct plan_vip *vip,
                                 const struct route *route)
 {
-    const bool has_device = vip->interface != NULL && route->device != NULL &&
+    const bool has_device = vip->interface != nullptr && route->device != nullptr &&
                             value_is_interface(plan->arena, route->device);
 
     return arena_format(
         plan->arena, "%s%s%s%s%s%s", route->network, format_option(plan, "via", route->gateway),
-        format_option(plan, "dev", has_device ? route->device : NULL),
+        format_option(plan, "dev", has_device ? route->device : nullptr),
         format_option(plan, "src", route->source), format_option(plan, "metric", route->metric),
         route->is_onlink ? " onlink" : "");
 }
@@ -132,21 +132,21 @@ static const char *format_route(struct plan *plan, const struct plan_vip *vip,
 static bool is_allowed(struct plan *plan, const struct route *route)
 {
     struct value_address gateway, source;
-    const bool is_v6 = strchr(route->network, ':') != NULL;
+    const bool is_v6 = strchr(route->network, ':') != nullptr;
     const bool is_default = strcmp(route->network, "default") == 0;
 
-    if (route->gateway != NULL && (!value_address(plan->arena, route->gateway, &gateway) ||
-                                   (!is_default && (gateway.ip.family == AF_INET6) != is_v6)))
+    if (route->gateway != nullptr && (!value_address(plan->arena, route->gateway, &gateway) ||
+                                      (!is_default && (gateway.ip.family == AF_INET6) != is_v6)))
         return false;
-    if (route->source != NULL &&
+    if (route->source != nullptr &&
         (!value_address(plan->arena, route->source, &source) ||
          (!is_default && (source.ip.family == AF_INET6) != is_v6) ||
-         (route->gateway != NULL && source.ip.family != gateway.ip.family)))
+         (route->gateway != nullptr && source.ip.family != gateway.ip.family)))
         return false;
-    return route->metric == NULL || strspn(route->metric, "0123456789") == strlen(route->metric);
+    return route->metric == nullptr || strspn(route->metric, "0123456789") == strlen(route->metric);
 }
 
-/* Returns the VIP's first address whose network contains the gateway, or NULL. */
+/* Returns the VIP's first address whose network contains the gateway, or nullptr. */
 static const struct value_address *find_in_network(const struct plan_vip *vip,
                                                    const struct value_address *gateway)
 {
@@ -157,7 +157,7 @@ static const struct value_address *find_in_network(const struct plan_vip *vip,
             conf_same_network(&gateway->ip, &address->ip, address->prefix))
             return address;
     }
-    return NULL;
+    return nullptr;
 }
 
 static const struct value_address *find_first(const struct plan_vip *vip, int family)
@@ -166,7 +166,7 @@ static const struct value_address *find_first(const struct plan_vip *vip, int fa
         if (vip->addresses[i].value.ip.family == family &&
             !conf_address_is_link_local_v6(&vip->addresses[i].value.ip))
             return &vip->addresses[i].value;
-    return NULL;
+    return nullptr;
 }
 
 static bool has_peer_in(struct plan *plan, const struct value_address *network)
@@ -192,7 +192,7 @@ static bool guess_only_source(struct plan *plan, const struct plan_vip *vip,
         (plan_has_node_in(plan, address, address->prefix) || has_peer_in(plan, address)))
         return false;
     /* VRRP needs a source address on its interface; unicast_src_ip, if set, is that address. */
-    if (has_vrrp && (!has_gateway || vip->instances[node]->unicast_source != NULL))
+    if (has_vrrp && (!has_gateway || vip->instances[node]->unicast_source != nullptr))
         return has_gateway;
     note_add(plan->notes, REVIEW_OF(vip),
              "virtual_routes: they have %s as their source only where the host has no address of "
@@ -203,8 +203,8 @@ static bool guess_only_source(struct plan *plan, const struct plan_vip *vip,
 }
 
 /*
- * Returns the VIP address that the route uses as its source under keepalived, or NULL. The kernel
- * prefers the host's first address in the gateway's network, then its first address on the
+ * Returns the VIP address that the route uses as its source under keepalived, or nullptr. The
+ * kernel prefers the host's first address in the gateway's network, then its first address on the
  * interface.
  */
 static const struct value_address *find_source(struct plan *plan, const struct plan_vip *vip,
@@ -212,25 +212,26 @@ static const struct value_address *find_source(struct plan *plan, const struct p
 {
     const unsigned node = (unsigned)__builtin_ctzll(vip->candidates);
     const char *device = vip->devices[node];
-    struct value_address gateway = {.ip.family = strchr(route->network, ':') != NULL ? AF_INET6
-                                                 : strchr(route->network, '.') != NULL
+    struct value_address gateway = {.ip.family = strchr(route->network, ':') != nullptr ? AF_INET6
+                                                 : strchr(route->network, '.') != nullptr
                                                      ? AF_INET
                                                      : vip->addresses[0].value.ip.family};
     const bool has_gateway =
-        route->gateway != NULL && value_address(plan->arena, route->gateway, &gateway);
-    const struct value_address *near = has_gateway ? find_in_network(vip, &gateway) : NULL;
-    const struct value_address *address = near != NULL ? near : find_first(vip, gateway.ip.family);
+        route->gateway != nullptr && value_address(plan->arena, route->gateway, &gateway);
+    const struct value_address *near = has_gateway ? find_in_network(vip, &gateway) : nullptr;
+    const struct value_address *address =
+        near != nullptr ? near : find_first(vip, gateway.ip.family);
 
-    if (address == NULL ||
-        (route->device != NULL ? strcmp(route->device, device) != 0 : near == NULL))
-        return NULL;
+    if (address == nullptr ||
+        (route->device != nullptr ? strcmp(route->device, device) != 0 : near == nullptr))
+        return nullptr;
     if (route->is_on_vmac)
         return address;
     if (!plan_sees_interface(plan, node, device))
-        return guess_only_source(plan, vip, address, near != NULL) ? address : NULL;
-    if (near != NULL)
-        return plan_is_on_link(plan, route->device, &gateway) ? NULL : near;
-    return plan_has_host_address(plan, device, address->ip.family) ? NULL : address;
+        return guess_only_source(plan, vip, address, near != nullptr) ? address : nullptr;
+    if (near != nullptr)
+        return plan_is_on_link(plan, route->device, &gateway) ? nullptr : near;
+    return plan_has_host_address(plan, device, address->ip.family) ? nullptr : address;
 }
 
 struct routes {
@@ -245,7 +246,7 @@ static bool is_only_address(struct plan *plan, const struct plan_vip *vip)
     const char *device = vip->devices[node];
 
     return plan_is_per_host(plan) && !conf_is_routed(device) &&
-           plan_sees_interface(plan, node, device) && find_first(vip, AF_INET) != NULL &&
+           plan_sees_interface(plan, node, device) && find_first(vip, AF_INET) != nullptr &&
            !plan_has_host_address(plan, device, AF_INET);
 }
 
@@ -253,20 +254,20 @@ static bool is_only_address(struct plan *plan, const struct plan_vip *vip)
  * route that needs it. */
 static void choose_sources(struct plan *plan, struct plan_vip *vip, struct routes *routes)
 {
-    const struct value_address *sources[CONF_ROUTES_MAX] = {NULL};
+    const struct value_address *sources[CONF_ROUTES_MAX] = {nullptr};
     const bool is_only = is_only_address(plan, vip);
     bool is_wanted = is_only, fits_all = true;
 
     for (unsigned i = 0; i < routes->count; i++) {
-        if (routes->all[i].source != NULL)
+        if (routes->all[i].source != nullptr)
             continue;
         sources[i] = find_source(plan, vip, &routes->all[i]);
-        is_wanted |= sources[i] != NULL;
-        fits_all &= sources[i] != NULL && sources[i] == find_first(vip, sources[i]->ip.family);
+        is_wanted |= sources[i] != nullptr;
+        fits_all &= sources[i] != nullptr && sources[i] == find_first(vip, sources[i]->ip.family);
     }
     vip->source = is_wanted && fits_all;
     for (unsigned i = 0; i < routes->count && !vip->source; i++)
-        if (routes->all[i].source == NULL && sources[i] != NULL)
+        if (routes->all[i].source == nullptr && sources[i] != nullptr)
             routes->all[i].source = sources[i]->text;
     if (is_only && !vip->source)
         note_add(plan->notes, REVIEW_OF(vip),
@@ -282,7 +283,7 @@ static void route_add(struct plan *plan, struct plan_vip *vip, const struct rout
     if (value_is_among(vip->routes, vip->route_count, text))
         return;
     if (plan->route_count == CONF_ROUTES_MAX) {
-        note_refuse(plan->notes, NULL,
+        note_refuse(plan->notes, nullptr,
                     "there are more than %d routes, counting one for each IPv6 prefix",
                     CONF_ROUTES_MAX);
         return;
@@ -297,7 +298,7 @@ static void convert_routes(struct plan *plan, struct plan_vip *vip, unsigned nod
     struct routes routes = {.count = 0};
     struct route route;
 
-    for (const struct statement *line = instance->routes; line != NULL; line = line->next) {
+    for (const struct statement *line = instance->routes; line != nullptr; line = line->next) {
         const struct note what = {.severity = NOTE_REVIEW, .place = line->place, .subject = vip};
         const bool is_read = read_route(plan, node, line, &route);
 
@@ -315,12 +316,12 @@ static void convert_routes(struct plan *plan, struct plan_vip *vip, unsigned nod
                      line->text);
             continue;
         }
-        if (route.source != NULL && !plan_vip_has(vip, route.source)) {
+        if (route.source != nullptr && !plan_vip_has(vip, route.source)) {
             note_add(plan->notes, &what,
                      "virtual_routes %.120s: src is dropped, because it is not an address of the "
                      "VIP.",
                      line->text);
-            route.source = NULL;
+            route.source = nullptr;
         }
         routes.all[routes.count++] = route;
     }
@@ -343,7 +344,7 @@ static void list_routes(struct plan *plan, const struct plan_vip *vip, unsigned 
 
     *ret = (struct node_routes){.node = node};
     for (const struct statement *line = vip->instances[node]->routes;
-         line != NULL && ret->count < CONF_ROUTES_MAX; line = line->next) {
+         line != nullptr && ret->count < CONF_ROUTES_MAX; line = line->next) {
         const bool is_read = read_route(plan, node, line, &route);
         if (vip_for(plan, node, vip->instances[node], &route) == vip)
             ret->texts[ret->count++] = is_read ? format_route(plan, vip, &route) : line->text;
@@ -382,7 +383,7 @@ static void add_ipv6_networks(struct plan *plan, struct plan_vip *vip)
         const struct route route = {.network = network_of(plan, address->text),
                                     .device = vip->interface};
 
-        if (address->value.ip.family != AF_INET6 || strchr(address->text, '/') == NULL ||
+        if (address->value.ip.family != AF_INET6 || strchr(address->text, '/') == nullptr ||
             route.network[0] == '\0' || conf_address_is_link_local_v6(&address->value.ip) ||
             plan_has_node_in(plan, &address->value, address->value.prefix))
             continue;

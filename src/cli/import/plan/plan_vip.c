@@ -31,7 +31,7 @@ static unsigned rate_link(const struct plan_vip *vip, const struct source *sourc
 {
     const unsigned first = (unsigned)__builtin_ctzll(vip->candidates);
 
-    if (vip->instances[source->node] != NULL)
+    if (vip->instances[source->node] != nullptr)
         return strcmp(vip->devices[source->node], source->device) == 0 ? 3 : 0;
     if (vip->instances[first]->router_id != source->instance->router_id)
         return 0;
@@ -84,7 +84,7 @@ static int vip_add(struct plan *plan, const struct source *source)
     struct plan_vip *vip = &plan->vips[plan->vip_count];
     vip->name = name_of(plan, source);
     vip->addresses = arena_alloc(plan->arena, CONF_ADDRESSES_MAX * sizeof(*vip->addresses));
-    return vip->addresses != NULL ? (int)plan->vip_count++ : -1;
+    return vip->addresses != nullptr ? (int)plan->vip_count++ : -1;
 }
 
 /* At the limit on VIPs, merges the instance into a VIP with the same priority. Returns that VIP, or
@@ -96,7 +96,7 @@ static int merge_into_vip(struct plan *plan, const struct source *source)
     for (unsigned i = 0; i < plan->vip_count; i++) {
         struct plan_vip *vip = &plan->vips[i];
         const struct instance *other = vip->instances[source->node];
-        if (other == NULL || value_number(plan->arena, other->priority_text, 100) != priority)
+        if (other == nullptr || value_number(plan->arena, other->priority_text, 100) != priority)
             continue;
         vip->is_merged = true;
         note_add(plan->notes,
@@ -127,8 +127,8 @@ static int vip_for(struct plan *plan, const struct source *source)
         EACH_BIT (node, plan->vips[i].candidates) {
             const struct instance *other = plan->vips[i].instances[node];
             const char *other_id = other->router_id_text;
-            if (plan->vips[i].instances[source->node] == NULL && other_id != NULL && id != NULL &&
-                strcmp(other->unit.name, name) == 0 && strcmp(other_id, id) == 0)
+            if (plan->vips[i].instances[source->node] == nullptr && other_id != nullptr &&
+                id != nullptr && strcmp(other->unit.name, name) == 0 && strcmp(other_id, id) == 0)
                 return (int)i;
         }
     }
@@ -147,7 +147,7 @@ static void attach_instance(struct plan *plan, int vip, const struct source *sou
 {
     struct plan_vip *one = &plan->vips[vip];
 
-    if (one->instances[source->node] != NULL)
+    if (one->instances[source->node] != nullptr)
         return;
     if (!is_converted(plan, source))
         keyword_note(plan->notes, source->instance->unit.section, one);
@@ -196,7 +196,7 @@ static void address_add(struct plan *plan, const struct source *source, const st
     const struct note what = {.severity = NOTE_REVIEW, .place = member->statement->place};
     int vip = vip_of_address(plan, source, value);
 
-    if (vip >= 0 && plan->vips[vip].instances[source->node] != NULL) {
+    if (vip >= 0 && plan->vips[vip].instances[source->node] != nullptr) {
         const struct plan_vip *found = &plan->vips[vip];
 
         if (found->instances[source->node] != source->instance && !found->is_merged)
@@ -227,7 +227,7 @@ static void address_add(struct plan *plan, const struct source *source, const st
         return;
     struct plan_vip *one = &plan->vips[vip];
     note_difference(plan, source, one, &what, value);
-    const bool has_variable = strstr(member->text, "${") != NULL;
+    const bool has_variable = strstr(member->text, "${") != nullptr;
     one->addresses[one->address_count++] =
         (struct plan_address){has_variable ? member->text : value->text, *value};
     plan->address_count++;
@@ -250,9 +250,9 @@ static const char *mac_of(struct plan *plan, const struct source *source,
     const bool has_own = member->has_vmac || (source->instance->has_vmac_addr &&
                                               (!is_primary || family != source->family));
 
-    if (conf_is_routed(source->device) || !(has_own || (is_primary && vmac != NULL)))
+    if (conf_is_routed(source->device) || !(has_own || (is_primary && vmac != nullptr)))
         return "";
-    for (unsigned i = 1; vmac != NULL && i < vmac->word_count; i++) {
+    for (unsigned i = 1; vmac != nullptr && i < vmac->word_count; i++) {
         const char *own = vmac->words[i];
 
         if (strlen(own) == strlen("00:00:5e:00:01:01") && own[2] == ':')
@@ -268,8 +268,8 @@ static void place_address(struct plan *plan, struct source *source, const struct
 {
     if (source->family == 0)
         source->family = member->value.ip.family;
-    source->device = member->device != NULL ? plan_device(plan, source->node, member->device)
-                                            : source->interface;
+    source->device = member->device != nullptr ? plan_device(plan, source->node, member->device)
+                                               : source->interface;
     source->mac = mac_of(plan, source, member);
     address_add(plan, source, member);
 }
@@ -289,7 +289,7 @@ static void convert_address(struct plan *plan, struct source *source, const stru
                  member->text);
     else
         place_address(plan, source, member);
-    if (member->label != NULL)
+    if (member->label != nullptr)
         note_add(plan->notes, INFO_AT(what.place),
                  "label %.32s: the address gets no label, so ifconfig does not list it. A server "
                  "that listens on the label, such as dnsmasq with interface=%.32s, must listen on "
@@ -301,11 +301,11 @@ static void convert_addresses(struct plan *plan, struct source *source)
 {
     const struct instance *instance = source->instance;
 
-    for (const struct member *one = instance->addresses; one != NULL; one = one->next)
+    for (const struct member *one = instance->addresses; one != nullptr; one = one->next)
         convert_address(plan, source, one);
-    for (const struct member *one = instance->excluded_addresses; one != NULL; one = one->next)
+    for (const struct member *one = instance->excluded_addresses; one != nullptr; one = one->next)
         convert_address(plan, source, one);
-    if (instance->addresses == NULL && instance->excluded_addresses == NULL)
+    if (instance->addresses == nullptr && instance->excluded_addresses == nullptr)
         note_add(plan->notes, REVIEW_AT(source->instance->place),
                  "vrrp_instance %.64s: not converted, because it has no virtual_ipaddress.",
                  source->instance->unit.name);
@@ -344,7 +344,7 @@ static bool has_route_to(struct plan *plan, const struct plan_vip *vip)
 /* Sets the VIP's interface if all nodes use the same name. Otherwise the routing table decides. */
 static void find_interface(struct plan *plan, struct plan_vip *vip)
 {
-    const char *found = NULL;
+    const char *found = nullptr;
     bool has_link_local = false;
 
     if (vip->is_merged)
@@ -354,7 +354,7 @@ static void find_interface(struct plan *plan, struct plan_vip *vip)
     EACH_BIT (i, vip->candidates) {
         if (!value_is_interface(plan->arena, vip->devices[i]))
             continue;
-        if (found != NULL && strcmp(found, vip->devices[i]) != 0) {
+        if (found != nullptr && strcmp(found, vip->devices[i]) != 0) {
             const bool is_found = !has_link_local && has_route_to(plan, vip);
             note_add(plan->notes,
                      &(struct note){.severity = is_found ? NOTE_INFO : NOTE_REVIEW, .subject = vip},
@@ -366,10 +366,10 @@ static void find_interface(struct plan *plan, struct plan_vip *vip)
             if (!has_link_local)
                 return;
         }
-        found = found == NULL ? vip->devices[i] : found;
+        found = found == nullptr ? vip->devices[i] : found;
     }
     vip->interface = found;
-    if (found == NULL && has_link_local) {
+    if (found == nullptr && has_link_local) {
         vip->interface = "eth0";
         note_add(plan->notes, REVIEW_OF(vip),
                  "%s: a link-local address needs an interface. The result guesses eth0.",
@@ -383,11 +383,11 @@ static void convert_settings(struct plan *plan, struct plan_vip *vip, unsigned n
     const char *refresh = instance->refresh;
     const char *mac = vip->macs[node];
 
-    if (refresh == NULL)
+    if (refresh == nullptr)
         refresh = plan_globals(plan, node).refresh;
-    if (refresh != NULL)
+    if (refresh != nullptr)
         vip->refresh_s = value_clamp(value_number(plan->arena, refresh, 0), 0, REFRESH_MAX_S);
-    if (vip->mac != NULL && strcmp(vip->mac, mac) != 0)
+    if (vip->mac != nullptr && strcmp(vip->mac, mac) != 0)
         note_mac_differs(plan, vip);
     else
         vip->mac = mac;
@@ -401,11 +401,11 @@ static void finish_vip(struct plan *plan, struct plan_vip *vip)
     find_interface(plan, vip);
     EACH_BIT (i, vip->candidates)
         convert_settings(plan, vip, i);
-    if (vip->mac != NULL && vip->mac[0] == '\0')
-        vip->mac = NULL;
+    if (vip->mac != nullptr && vip->mac[0] == '\0')
+        vip->mac = nullptr;
     for (unsigned i = 0; i < vip->address_count; i++) {
         struct plan_address *address = &vip->addresses[i];
-        if (strstr(address->text, "${") == NULL && needs_prefix(plan, &address->value))
+        if (strstr(address->text, "${") == nullptr && needs_prefix(plan, &address->value))
             address->text =
                 arena_format(plan->arena, "%s/%u", address->value.text, address->value.prefix);
     }
@@ -477,7 +477,7 @@ void plan_vips(struct plan *plan)
         const struct host *host = &plan->hosts[i];
         struct source source = {.node = (unsigned)host->node};
 
-        for (source.instance = host->instances; host->node >= 0 && source.instance != NULL;
+        for (source.instance = host->instances; host->node >= 0 && source.instance != nullptr;
              source.instance = source.instance->next) {
             source.interface = plan_interface(plan, source.node, source.instance);
             source.family = 0;

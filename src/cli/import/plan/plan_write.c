@@ -16,7 +16,7 @@ static bool has_variables_only(const char *text)
 {
     struct value_variable variable;
 
-    for (const char *at = strstr(text, "${"); at != NULL; at = strstr(at, "${")) {
+    for (const char *at = strstr(text, "${"); at != nullptr; at = strstr(at, "${")) {
         if (!value_variable(at, &variable))
             return false;
         at += variable.length;
@@ -46,14 +46,14 @@ static void write_string(FILE *out, const char *text)
  * is written as a list with a trailing comma, so that it is not split. */
 static void write_values(FILE *out, const char *key, const char *const *values)
 {
-    const bool is_list = values[1] != NULL || strpbrk(values[0], " \t") != NULL;
+    const bool is_list = values[1] != nullptr || strpbrk(values[0], " \t") != nullptr;
 
     (void)fprintf(out, "%s = %s", key, is_list ? "{" : "");
-    for (unsigned i = 0; values[i] != NULL; i++) {
+    for (unsigned i = 0; values[i] != nullptr; i++) {
         (void)fprintf(out, "%s", i > 0 ? ", " : "");
-        write_quoted(out, values[i], strstr(values[i], "${") != NULL ? '\'' : '"');
+        write_quoted(out, values[i], strstr(values[i], "${") != nullptr ? '\'' : '"');
     }
-    (void)fprintf(out, "%s", !is_list ? "" : values[1] == NULL ? ",}" : "}");
+    (void)fprintf(out, "%s", !is_list ? "" : values[1] == nullptr ? ",}" : "}");
 }
 
 static void write_list(FILE *out, const char *key, const char *const *texts, unsigned count)
@@ -99,14 +99,14 @@ static void write_comment(FILE *out, const char *indent, const char *text)
 
 static void write_notes(const struct plan *plan, FILE *out, const void *subject)
 {
-    const char *indent = subject != NULL ? "    " : "";
+    const char *indent = subject != nullptr ? "    " : "";
 
-    for (const struct note *one = plan->notes->first; one != NULL; one = one->next) {
+    for (const struct note *one = plan->notes->first; one != nullptr; one = one->next) {
         if (one->subject != subject)
             continue;
-        if (subject == NULL && one->place.file != NULL && one->place.line == 0)
+        if (subject == nullptr && one->place.file != nullptr && one->place.line == 0)
             write_comment(out, "", arena_format(plan->arena, "%s: %s", one->place.file, one->text));
-        else if (subject == NULL && one->place.file != NULL)
+        else if (subject == nullptr && one->place.file != nullptr)
             write_comment(out, "",
                           arena_format(plan->arena, "%s:%d: %s", one->place.file, one->place.line,
                                        one->text));
@@ -167,14 +167,14 @@ static void write_notify(FILE *out, const struct plan_notify *notify)
 {
     (void)fprintf(out, "    notify \"%s\" { ", notify->when);
     write_values(out, "exec", notify->exec);
-    if (notify->user != NULL)
+    if (notify->user != nullptr)
         (void)fprintf(out, "  user = \"%s\"", notify->user);
     (void)fprintf(out, " }\n");
 }
 
 static void write_setting(FILE *out, const char *key, const char *text)
 {
-    if (text == NULL)
+    if (text == nullptr)
         return;
     (void)fprintf(out, "    %s = ", key);
     write_string(out, text);
@@ -197,7 +197,7 @@ static void write_vip(const struct plan *plan, FILE *out, const struct plan_vip 
     write_setting(out, "interface", vip->interface);
     write_setting(out, "mac", vip->mac);
     write_setting(out, "group", vip->group);
-    write_setting(out, "source", vip->source ? "true" : NULL);
+    write_setting(out, "source", vip->source ? "true" : nullptr);
     write_list(out, "    route", vip->routes, vip->route_count);
     write_priorities(plan, out, vip);
     write_preemption(plan, out, vip);
@@ -244,10 +244,10 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
     (void)fprintf(out, "\ncheck \"%s\" {\n    ", check->name);
     write_values(out, check->key, check->values);
     (void)fputc('\n', out);
-    write_setting(out, "status", check->accepts_any_status ? "100-599" : NULL);
-    write_setting(out, "insecure", check->is_insecure ? "true" : NULL);
+    write_setting(out, "status", check->accepts_any_status ? "100-599" : nullptr);
+    write_setting(out, "insecure", check->is_insecure ? "true" : nullptr);
     write_setting(out, "user", check->user);
-    if (check->interval != NULL)
+    if (check->interval != nullptr)
         (void)fprintf(out, "    interval = \"%ss\"\n", check->interval);
     else
         write_duration(plan, out, "    interval", check->interval_ms);
@@ -343,5 +343,5 @@ void plan_write(const struct plan *plan, FILE *out)
     for (unsigned i = 0; i < plan->check_count; i++)
         write_check(plan, out, &plan->checks[i]);
     (void)fputc('\n', out);
-    write_notes(plan, out, NULL);
+    write_notes(plan, out, nullptr);
 }

@@ -26,7 +26,8 @@ static bool names_a_file(const struct words *words)
 {
     for (unsigned i = 1; i < words->count; i++) {
         const char *equals = strchr(words->all[i], '=');
-        const char *path = equals != NULL && words->all[i][0] == '-' ? equals + 1 : words->all[i];
+        const char *path =
+            equals != nullptr && words->all[i][0] == '-' ? equals + 1 : words->all[i];
 
         if (path[0] == '/' && strcmp(path, "/dev/null") != 0)
             return true;
@@ -54,21 +55,21 @@ static const char *user_of(struct plan *plan, const struct program_site *site, c
     if (own[0] != '\0')
         return own;
     /* script_user applies only to scripts that come after it in the file. */
-    if (global != NULL && global->word_count > 1 && !tree_comes_after(global, site->statement))
+    if (global != nullptr && global->word_count > 1 && !tree_comes_after(global, site->statement))
         return global->words[1];
-    return plan_is_local(plan, site->node) && getpwnam("keepalived_script") != NULL
+    return plan_is_local(plan, site->node) && getpwnam("keepalived_script") != nullptr
                ? "keepalived_script"
                : "root";
 }
 
-/* Explains why keepalived 2 does not run the command, or returns NULL. */
+/* Explains why keepalived 2 does not run the command, or returns nullptr. */
 static const char *why_not_run(const struct words *words, const char *user)
 {
     if (value_is_in("[[ ! if for while exit cd . source ", words->all[0]))
         return "keepalived 2 disables it, because it runs scripts without a shell";
     if (value_is_in("master backup fault stop up down MASTER BACKUP FAULT STOP ", user))
         return "keepalived ignores it, because it reads a second word outside quotes as a user";
-    return NULL;
+    return nullptr;
 }
 
 static const char **exec_of(struct plan *plan, const struct program_site *site,
@@ -79,12 +80,12 @@ static const char **exec_of(struct plan *plan, const struct program_site *site,
     /* "</PATH" passes if the file can be opened. */
     if (path[0] == '<')
         return plan_concat(
-            plan, (const char *const[]){"/usr/bin/test", "-r", NULL},
-            (const char *const[]){path[1] != '\0' ? path + 1 : words_at(words, 1), NULL});
+            plan, (const char *const[]){"/usr/bin/test", "-r", nullptr},
+            (const char *const[]){path[1] != '\0' ? path + 1 : words_at(words, 1), nullptr});
     /* env searches PATH, and runs a script without #! in a shell; keepalived does both. */
     if (path[0] != '/' || (plan_is_local(plan, site->node) && local_lacks_interpreter(path)))
-        return plan_concat(plan, (const char *const[]){"/usr/bin/env", NULL}, words->all);
-    return plan_concat(plan, words->all, NULL);
+        return plan_concat(plan, (const char *const[]){"/usr/bin/env", nullptr}, words->all);
+    return plan_concat(plan, words->all, nullptr);
 }
 
 static void note_shell_syntax(struct plan *plan, const struct program_site *site,
@@ -105,7 +106,7 @@ static void note_shell_syntax(struct plan *plan, const struct program_site *site
         break;
     }
     if (plan_is_local(plan, site->node) && path[0] != '<' &&
-        local_find_program(plan->arena, path) == NULL)
+        local_find_program(plan->arena, path) == nullptr)
         note_add(
             plan->notes, &what,
             "%.80s is not an executable on this host. keepalived ignores such a script, but in "
@@ -163,11 +164,11 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
                  name);
         return false;
     }
-    const char *own = !site->is_check      ? words_at(&line, 2)
-                      : site->user != NULL ? tree_word(site->user, 1)
-                                           : "";
+    const char *own = !site->is_check         ? words_at(&line, 2)
+                      : site->user != nullptr ? tree_word(site->user, 1)
+                                              : "";
     const char *user = user_of(plan, site, own);
-    if (why_not_run(&ret->words, user) != NULL) {
+    if (why_not_run(&ret->words, user) != nullptr) {
         note_add(plan->notes, &what, "%.80s: not converted; %s.", name,
                  why_not_run(&ret->words, user));
         return false;
@@ -179,17 +180,17 @@ bool program_read(struct plan *plan, const struct program_site *site, struct pro
     note_shell_syntax(plan, site, &ret->words);
     ret->exec = exec_of(plan, site, &ret->words);
     /* Even nobody gains privileges through sudo, or through ping's file capability. */
-    ret->runs_ping = ret->exec != NULL && ping_is_run_by(ret->exec);
+    ret->runs_ping = ret->exec != nullptr && ping_is_run_by(ret->exec);
     if (ret->runs_ping || strcmp(program_name(&ret->words), "sudo") == 0 ||
         (strcmp(user, "nobody") != 0 && !needs_no_privileges(&ret->words)))
         ret->user = plan_name(plan->arena, user)[0] != '\0' ? plan_name(plan->arena, user) : "root";
-    ret->is_suspect &= site->is_check && ret->user != NULL;
-    return ret->exec != NULL;
+    ret->is_suspect &= site->is_check && ret->user != nullptr;
+    return ret->exec != nullptr;
 }
 
 void program_note_user(struct plan *plan, const struct program *program, const struct place *place)
 {
-    if (program->user == NULL)
+    if (program->user == nullptr)
         return;
     note_add(
         plan->notes, REVIEW_AT(*place),
@@ -219,19 +220,19 @@ static bool is_name(const char *text)
 static const char *find_process_name(const struct finder *finder, const struct words *words)
 {
     char seen[WORDS_MAX + 1] = "";
-    const char *ret = NULL;
+    const char *ret = nullptr;
 
     for (unsigned i = 1; i < words->count; i++) {
         const char *word = words->all[i];
 
-        if (word[0] == '-' && strlen(word) == 2 && strchr(finder->options, word[1]) != NULL)
+        if (word[0] == '-' && strlen(word) == 2 && strchr(finder->options, word[1]) != nullptr)
             seen[strlen(seen)] = word[1];
-        else if (ret == NULL && is_name(word))
+        else if (ret == nullptr && is_name(word))
             ret = word;
         else
-            return NULL;
+            return nullptr;
     }
-    return strspn(finder->required, seen) == strlen(finder->required) ? ret : NULL;
+    return strspn(finder->required, seen) == strlen(finder->required) ? ret : nullptr;
 }
 
 static bool find_process(const struct words *words, struct builtin_check *ret)
@@ -240,7 +241,7 @@ static bool find_process(const struct words *words, struct builtin_check *ret)
         if (strcmp(program_name(words), finders[i].program) == 0)
             *ret = (struct builtin_check){.key = "process",
                                           .value = find_process_name(&finders[i], words)};
-    return ret->value != NULL;
+    return ret->value != nullptr;
 }
 
 static bool set_endpoint(struct arena *arena, const char *host, const char *port,
@@ -293,8 +294,8 @@ static bool set_url(struct arena *arena, const char *url, struct builtin_check *
 {
     const bool has_scheme = strncmp(url, "http://", 7) == 0 || strncmp(url, "https://", 8) == 0;
 
-    if (ret->value != NULL || url[0] == '\0' || strchr("-|&;<>", url[0]) != NULL ||
-        strpbrk(url, " []{}") != NULL || (!has_scheme && strstr(url, "://") != NULL))
+    if (ret->value != nullptr || url[0] == '\0' || strchr("-|&;<>", url[0]) != nullptr ||
+        strpbrk(url, " []{}") != nullptr || (!has_scheme && strstr(url, "://") != nullptr))
         return false;
     ret->value = has_scheme ? url : arena_format(arena, "http://%s", url);
     return true;
@@ -309,8 +310,8 @@ static bool find_curl(struct arena *arena, const struct words *words, struct bui
 
         if ((word[0] == '-' && word[1] != '\0' && word[1 + strspn(word + 1, "fksS")] == '\0') ||
             value_is_in("--fail --insecure --silent --show-error ", word)) {
-            ret->accepts_any_status &= strchr(word, 'f') == NULL;
-            ret->is_insecure |= strchr(word, 'k') != NULL || strcmp(word, "--insecure") == 0;
+            ret->accepts_any_status &= strchr(word, 'f') == nullptr;
+            ret->is_insecure |= strchr(word, 'k') != nullptr || strcmp(word, "--insecure") == 0;
         } else if (value_is_in("-o --output ", word) && strcmp(next, "/dev/null") == 0) {
             i++;
         } else if (value_is_in("-m --max-time ", word) && value_ms(arena, next, 0) > 0) {
@@ -320,8 +321,8 @@ static bool find_curl(struct arena *arena, const struct words *words, struct bui
             return false;
         }
     }
-    ret->is_insecure &= ret->value != NULL && strncmp(ret->value, "https:", 6) == 0;
-    return ret->value != NULL;
+    ret->is_insecure &= ret->value != nullptr && strncmp(ret->value, "https:", 6) == 0;
+    return ret->value != nullptr;
 }
 
 bool builtin_find(struct arena *arena, const struct words *words, struct builtin_check *ret)

@@ -14,7 +14,7 @@
 /* The place where the configuration names a script. */
 struct program_site {
     const struct statement *statement; /* KEYWORD "COMMAND" [USER [GROUP]] */
-    const struct statement *user;      /* the `user` line of a vrrp_script, or NULL */
+    const struct statement *user;      /* the `user` line of a vrrp_script, or nullptr */
     unsigned node;
     bool is_check;
 };
@@ -22,7 +22,7 @@ struct program_site {
 struct program {
     struct words words; /* the command, split as keepalived does */
     const char **exec;  /* the command for vipgossip.conf, with an absolute path */
-    const char *user;   /* NULL: the program needs no privileges */
+    const char *user;   /* nullptr: the program needs no privileges */
     bool runs_ping;
     struct reliance reliance;
     bool is_suspect; /* it cannot be read here, and scripts of its kind often stop keepalived */

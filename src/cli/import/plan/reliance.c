@@ -103,13 +103,13 @@ static void add_script(struct search *search, const char *word, const char *name
 
     if (word[0] == '/')
         add_path(search, word);
-    if ((strchr(word, '/') != NULL || ends_with(word, ".sh")) && length < (int)sizeof(beside))
+    if ((strchr(word, '/') != nullptr || ends_with(word, ".sh")) && length < (int)sizeof(beside))
         add_path(search, beside);
 }
 
 static bool names_keepalived(const char *text)
 {
-    return strstr(text, "eepalived") != NULL; /* also matches "grep [k]eepalived" */
+    return strstr(text, "eepalived") != nullptr; /* also matches "grep [k]eepalived" */
 }
 
 /* Returns true if the path is keepalived's program, unit, PID file or run directory, rather than a
@@ -122,7 +122,7 @@ static bool is_keepalived_file(const char *path)
 
     if (ends_with(name, ".pid"))
         return names_keepalived(name) || strcmp(name, "vrrp.pid") == 0;
-    if (strstr(path, "run/keepalived/") != NULL || strstr(name, "keepalived.service") != NULL)
+    if (strstr(path, "run/keepalived/") != nullptr || strstr(name, "keepalived.service") != nullptr)
         return true;
     if (strcmp(name, "keepalived") != 0)
         return false;
@@ -135,7 +135,7 @@ static bool is_mention(const struct search *search, const char *word)
     for (unsigned i = 0; i < search->variable_count; i++)
         if (strcmp(search->variables[i], word) == 0)
             return true;
-    if (strchr(word, '/') != NULL || ends_with(word, ".sh") || ends_with(word, ".log") ||
+    if (strchr(word, '/') != nullptr || ends_with(word, ".sh") || ends_with(word, ".log") ||
         ends_with(word, ".conf"))
         return is_keepalived_file(word);
     return names_keepalived(word) || value_is_in("keepalive PPID vrrp.pid ", word);
@@ -209,7 +209,7 @@ static void scan_quote(struct command *command, char quote)
 /* Handles a separator outside quoted text. */
 static void scan_syntax(struct command *command, const char *at)
 {
-    if (strchr(";&|", *at) != NULL) {
+    if (strchr(";&|", *at) != nullptr) {
         command->role = ROLE_PROGRAM;
         command->has_mention &= *at == '|' && at[1] != '|';
     } else if (command->role == ROLE_VALUE && *at == '(') {
@@ -222,13 +222,13 @@ static void scan_syntax(struct command *command, const char *at)
 /* Handles the separator at `at`, and returns its length. */
 static size_t scan_separator(struct command *command, const char *at)
 {
-    if ((at[0] == '\\' && at[1] != '\0' && strchr("\n\"'\\", at[1]) != NULL) ||
+    if ((at[0] == '\\' && at[1] != '\0' && strchr("\n\"'\\", at[1]) != nullptr) ||
         strncmp(at, ">&", 2) == 0 || strncmp(at, "&>", 2) == 0 || strncmp(at, "|\n", 2) == 0) {
         if (*at == '|')
             scan_syntax(command, at);
         return 2;
     }
-    if (strchr("$<>", at[0]) != NULL && at[1] == '(') {
+    if (strchr("$<>", at[0]) != nullptr && at[1] == '(') {
         begin_substitution(command);
         return 2;
     }
@@ -357,7 +357,7 @@ struct reliance reliance_find(struct arena *arena, const struct words *command,
 
     for (unsigned i = 0; i < command->count; i++)
         line = arena_format(arena, "%s %s", line, command->all[i]);
-    if (program != NULL)
+    if (program != nullptr)
         add_path(&search, program);
     const bool is_inline = search_text(&search, line, configuration) != 0;
 
@@ -365,7 +365,7 @@ struct reliance reliance_find(struct arena *arena, const struct words *command,
     search.named_count = search.script_count;
 
     char *text = malloc(SCRIPT_BYTES_MAX + 1);
-    for (unsigned i = 0; text != NULL && i < search.script_count; i++)
+    for (unsigned i = 0; text != nullptr && i < search.script_count; i++)
         if (read_script(&search, i, text))
             search_script(&search, text, search.scripts[i]);
     free(text);

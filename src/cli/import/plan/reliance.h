@@ -9,11 +9,11 @@
 
 struct reliance {
     bool is_found;
-    struct place place;    /* position in a script; file NULL: in the command itself */
+    struct place place;    /* position in a script; file nullptr: in the command itself */
     bool restarts;         /* a command restarts keepalived */
     bool is_read;          /* at least one script was read */
     bool is_slow;          /* a command sleeps, or starts a replication */
-    const char *slow_file; /* the script that has it; NULL: the command itself */
+    const char *slow_file; /* the script that has it; nullptr: the command itself */
     int64_t sleep_ms;      /* the sum of the sleeps whose length is known */
 };
 

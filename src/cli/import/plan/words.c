@@ -22,7 +22,7 @@ static char parse_escape(const char **at)
         memcpy(octal, *at, strnlen(*at, sizeof(octal) - 1));
         *at += number_scan(octal, 8, &code);
     } else {
-        code = strchr("abcEfnrtv", **at) != NULL ? 0 : (unsigned char)*(*at)++;
+        code = strchr("abcEfnrtv", **at) != nullptr ? 0 : (unsigned char)*(*at)++;
     }
     return (char)(code >= ' ' && code < 0x7f ? code : 0);
 }
@@ -32,7 +32,7 @@ static bool split_word(const char **at, char *ret)
 {
     char quote = '\0';
 
-    while (**at != '\0' && (quote != '\0' || strchr(BLANKS, **at) == NULL)) {
+    while (**at != '\0' && (quote != '\0' || strchr(BLANKS, **at) == nullptr)) {
         char byte = *(*at)++;
 
         if (byte == quote || (quote == '\0' && (byte == '"' || byte == '\''))) {
@@ -54,7 +54,7 @@ bool words_split(struct arena *arena, const char *line, struct words *ret)
 
     *ret = (struct words){0};
     for (line += strspn(line, BLANKS); *line != '\0'; line += strspn(line, BLANKS)) {
-        if (text == NULL || ret->count == WORDS_MAX || !split_word(&line, text))
+        if (text == nullptr || ret->count == WORDS_MAX || !split_word(&line, text))
             return false;
         ret->all[ret->count++] = text;
         text += strlen(text) + 1;

@@ -7,7 +7,7 @@
 #define WORDS_MAX 54 /* vipgossip.conf allows 64; the rest is for words that import adds */
 
 struct words {
-    const char *all[WORDS_MAX + 1]; /* ends with NULL */
+    const char *all[WORDS_MAX + 1]; /* ends with nullptr */
     unsigned count;
 };
 

@@ -31,16 +31,16 @@ struct advice_text advice_format(const char *format, ...)
 static bool needs_option(const struct snapshot *facts, const char *path, const char *usual,
                          const char *node)
 {
-    if (path == NULL || strcmp(path, usual) == 0)
+    if (path == nullptr || strcmp(path, usual) == 0)
         return false;
     if (snapshot_equals(node, ADVICE_HERE) || snapshot_equals(node, facts->node))
         return true;
-    return facts->node == NULL || strstr(path, facts->node) == NULL;
+    return facts->node == nullptr || strstr(path, facts->node) == nullptr;
 }
 
 static struct advice_text format_option(const char *option, const char *path)
 {
-    const char *quote = strchr(path, ' ') != NULL ? "\"" : "";
+    const char *quote = strchr(path, ' ') != nullptr ? "\"" : "";
 
     return advice_format(" %s %s%s%s", option, quote, path, quote);
 }
@@ -49,7 +49,7 @@ static struct advice_text format_option(const char *option, const char *path)
 static struct advice_text choose_option(const struct snapshot *facts, struct advice_command command,
                                         const char *node)
 {
-    if (command.file != NULL)
+    if (command.file != nullptr)
         return format_option("-c", command.file);
     if (command.reads_file && needs_option(facts, facts->config_file, CONF_FILE_DEFAULT, node))
         return format_option("-c", facts->config_file);
@@ -65,7 +65,7 @@ static const char *choose_prefix(const struct snapshot *facts, struct advice_com
         return "sudo ";
     if (!facts->container)
         return "";
-    if (facts->footnote == NULL)
+    if (facts->footnote == nullptr)
         return DOCKER_EXEC_HEAD " " DOCKER_EXEC_TAIL " ";
     facts->footnote->is_needed = true;
     return "";
@@ -76,9 +76,9 @@ struct advice_text advice_quote(const struct snapshot *facts, struct advice_comm
 {
     struct advice_text line = advice_format("%s%s", choose_prefix(facts, command), command.program);
 
-    if (command.arguments != NULL)
+    if (command.arguments != nullptr)
         line = advice_format("%s %s", line.text, command.arguments);
-    if (command.after != NULL)
+    if (command.after != nullptr)
         line = advice_format("%s && %s", command.after, line.text);
     return advice_format("'%s%s'", line.text, choose_option(facts, command, node).text);
 }
@@ -91,7 +91,7 @@ struct advice_text advice_run(const struct snapshot *facts, struct advice_comman
 
 void advice_print_footnote(const struct snapshot *facts, FILE *out)
 {
-    if (facts->footnote != NULL && facts->footnote->is_needed)
+    if (facts->footnote != nullptr && facts->footnote->is_needed)
         (void)fputs("Run vipgossip's commands in its container. On a host, put this before them:\n"
                     "  " DOCKER_EXEC_HEAD " \\\n"
                     "    " DOCKER_EXEC_TAIL "\n",
@@ -101,7 +101,7 @@ void advice_print_footnote(const struct snapshot *facts, FILE *out)
 /* A shell would remove the backslash of an escaped character. */
 struct advice_text advice_quote_unit(const char *unit)
 {
-    const char *quote = strchr(unit, '\\') != NULL ? "\"" : "";
+    const char *quote = strchr(unit, '\\') != nullptr ? "\"" : "";
 
     return advice_format("%s%s%s", quote, unit, quote);
 }
@@ -160,7 +160,7 @@ struct advice_text advice_migrate(const struct snapshot *facts)
         advice_quote(facts, RUN_TOOL("migrate prepare"), ADVICE_EACH);
     const struct advice_text finish = advice_quote(facts, RUN_TOOL("migrate finish"), ADVICE_EACH);
 
-    if (!snapshot_is_migrating(facts, NULL))
+    if (!snapshot_is_migrating(facts, nullptr))
         return advice_format("run %s on every host, then %s on each", prepare.text, finish.text);
     if (seems_prepared(facts))
         return advice_format("if every host is prepared, run %s on each", finish.text);
@@ -220,7 +220,7 @@ struct advice_text advice_unit_log(const char *error, const char *node)
         const char *start = error + strlen(openings[i]);
         const char *end = strchr(start, ' ');
 
-        if (end == NULL) /* the name was truncated */
+        if (end == nullptr) /* the name was truncated */
             break;
         const int length = (int)(end - start) - (end[-1] == ':' ? 1 : 0);
         const struct advice_text unit = advice_format("%.*s", length, start);
@@ -235,7 +235,7 @@ struct advice_text advice_apply(const struct snapshot *facts, const char *node)
 {
     if (facts->environment && facts->container)
         return advice_format("recreate the vipgossip container on %s", node);
-    if (facts->environment || facts->waits_for != NULL) /* cannot reload during startup */
+    if (facts->environment || facts->waits_for != nullptr) /* cannot reload during startup */
         return advice_restart(facts, node);
     return advice_run(facts, RUN_TOOL("reload"), node);
 }
@@ -265,11 +265,11 @@ const char *advice_configuration(const struct snapshot *facts)
 
 const struct snapshot_vip *advice_find_quorum(const struct snapshot *facts)
 {
-    const struct snapshot_vip *ret = NULL;
+    const struct snapshot_vip *ret = nullptr;
 
     EACH_CONFIGURED_VIP (vip, facts)
         if (snapshot_equals(vip->mode, "quorum") &&
-            (ret == NULL || ret->votes.default_lease_ms <= 0))
+            (ret == nullptr || ret->votes.default_lease_ms <= 0))
             ret = vip;
     return ret;
 }
@@ -279,13 +279,13 @@ int advice_interval_s(const struct snapshot *facts, int64_t rtt_us)
     const int seconds = (int)(rtt_us / 500000 + 1);
     const int most = (int)(CONF_LEASE_MAX_NS / 4 / NS_PER_S); /* the default lease is 4 intervals */
 
-    return advice_find_quorum(facts) != NULL && seconds > most ? most : seconds;
+    return advice_find_quorum(facts) != nullptr && seconds > most ? most : seconds;
 }
 
 /* In mode quorum a longer interval means a longer lease, which a reload refuses. */
 struct advice_text advice_apply_interval(const struct snapshot *facts)
 {
-    if (advice_find_quorum(facts) != NULL)
+    if (advice_find_quorum(facts) != nullptr)
         return advice_format("remove any `lease` shorter than three intervals; then check "
                              "with %s, stop all daemons, and start them",
                              advice_quote(facts, RUN_DAEMON("-t"), ADVICE_HERE).text);
@@ -301,15 +301,15 @@ struct advice_text advice_for_stalls(const struct snapshot *facts)
     if (facts->environment)
         return advice_format(
             "consider a longer %s",
-            quorum != NULL ? "VIPGOSSIP_INTERVAL, for which all daemons must be stopped at once"
-                           : "VIPGOSSIP_PAUSE_TOLERANCE");
-    if (quorum != NULL && quorum->votes.default_lease_ms > 0)
+            quorum != nullptr ? "VIPGOSSIP_INTERVAL, for which all daemons must be stopped at once"
+                              : "VIPGOSSIP_PAUSE_TOLERANCE");
+    if (quorum != nullptr && quorum->votes.default_lease_ms > 0)
         return advice_format(
             "consider `realtime = true`, or `lease = \"%dms\"` in %s %s on every node, "
             "which needs only a reload",
-            (int)quorum->votes.default_lease_ms, quorum->pool != NULL ? "pool" : "VIP",
+            (int)quorum->votes.default_lease_ms, quorum->pool != nullptr ? "pool" : "VIP",
             snapshot_text_or(quorum->pool, quorum->name));
-    if (quorum != NULL)
+    if (quorum != nullptr)
         return (struct advice_text){
             "consider `realtime = true`, or a longer `lease`, for which all "
             "daemons must be stopped at once"};
@@ -380,7 +380,7 @@ struct diagnosis refusal_of_self(const struct snapshot *facts)
         ret.problem = advice_format("%s cannot join: the cluster is full, with 64 nodes", self);
         ret.remedy = advise_making_room(facts, other);
     } else {
-        if (refusal->name_used_at != NULL)
+        if (refusal->name_used_at != nullptr)
             ret.problem =
                 advice_format("this host cannot join as %s: the host at %s has the same name", self,
                               refusal->name_used_at);
@@ -390,7 +390,7 @@ struct diagnosis refusal_of_self(const struct snapshot *facts)
                               "which does not answer now",
                               self);
         advise_renaming(facts, "this host", self, &ret);
-        if (facts->open && facts->state_dir != NULL)
+        if (facts->open && facts->state_dir != nullptr)
             ret.remedy =
                 advice_format("%s; if no third node lists that name, delete %s/" CONF_IDENTITY_FILE
                               " here and restart",

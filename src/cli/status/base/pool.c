@@ -12,7 +12,7 @@ bool pool_lacks_container(const struct snapshot_vip *vip)
     EACH_TENANT (tenant, vip)
         if (tenant->ready && !tenant->competes)
             return false;
-    return vip->pool != NULL && vip->holder == NULL;
+    return vip->pool != nullptr && vip->holder == nullptr;
 }
 
 bool pool_is_starting(const struct snapshot_vip *vip)
@@ -86,7 +86,7 @@ bool pool_has_egress_here(const struct snapshot *facts)
 
 static int ip_version(const struct snapshot_vip *vip)
 {
-    return strchr(vip->name, ':') != NULL ? 6 : 4;
+    return strchr(vip->name, ':') != nullptr ? 6 : 4;
 }
 
 static bool covers_both_families(const struct snapshot *facts, const struct snapshot_vip *vip)
@@ -141,6 +141,6 @@ static void print_egress(const struct snapshot *facts, const struct snapshot_vip
 void pool_print_egress(const struct snapshot *facts, FILE *out)
 {
     EACH_VIP (vip, facts)
-        if (vip->egress_state != NULL || (vip->egress && vip->holder != NULL))
+        if (vip->egress_state != nullptr || (vip->egress && vip->holder != nullptr))
             print_egress(facts, vip, out);
 }

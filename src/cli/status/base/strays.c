@@ -40,7 +40,7 @@ static bool is_needed(const struct host *host, const struct kernel_address *foun
 static bool is_stray(const struct snapshot_vip *vip, const struct kernel_address *found,
                      const struct kernel_link *link)
 {
-    return link != NULL && (!link->isolated || snapshot_equals(vip->interface, link->name)) &&
+    return link != nullptr && (!link->isolated || snapshot_equals(vip->interface, link->name)) &&
            found->valid_s == UINT32_MAX && found->mark != KERNEL_MARK &&
            is_address_of(vip, &found->address);
 }

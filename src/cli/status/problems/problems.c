@@ -23,7 +23,7 @@ void problems_find(const json_t *json, const char *socket, struct problems *ret)
     struct snapshot *facts = snapshot_parse(json);
 
     *ret = (struct problems){.status = STATUS_UNKNOWN};
-    if (facts == NULL)
+    if (facts == nullptr)
         return;
     facts->socket = socket;
     problems_judge(facts, ret);
@@ -36,7 +36,7 @@ static void judge_cannot_send(const struct view *view)
     enum status status = STATUS_WARNING;
 
     EACH_VIP (vip, view->facts)
-        if (vip->answered_by != NULL || vip->conflict.is_known)
+        if (vip->answered_by != nullptr || vip->conflict.is_known)
             status = STATUS_CRITICAL;
     if (view->facts->mute) {
         problems_add(view, PROBLEM(status, "cannot_send"), "%s cannot send heartbeats to any node",
@@ -55,14 +55,14 @@ static void report_idle_duplicate(const struct view *view)
                  view->self, duration_from_ms(view->facts->retry_ms).text);
     problems_remedy(view, "give the clone its own address and name, then %s",
                     advice_restart(view->facts, ADVICE_HERE).text);
-    problems_refer(view, "; ", NULL, " to find the other host");
+    problems_refer(view, "; ", nullptr, " to find the other host");
 }
 
 /* Reports a failed reload, after which the file differs from the running configuration. That cannot
  * happen with environment variables, which are fixed while the daemon runs. */
 static void judge_reload(const struct view *view, const struct snapshot_reload *reload)
 {
-    if (reload->error != NULL && !view->facts->environment) {
+    if (reload->error != nullptr && !view->facts->environment) {
         problems_add(view, WARNING("reload_failed"),
                      "the last reload of %s failed; it still runs the previous configuration",
                      view->self);
@@ -85,7 +85,7 @@ static bool judge_waiting(const struct view *view)
     const char *waits_for = view->facts->waits_for;
     const char *node = view->facts->node;
 
-    if (waits_for == NULL)
+    if (waits_for == nullptr)
         return false;
     if (view->facts->retry_ms >= 0) {
         report_idle_duplicate(view);
@@ -94,12 +94,12 @@ static bool judge_waiting(const struct view *view)
             has_waited_too_long(view->facts) ? STATUS_CRITICAL : STATUS_WARNING;
 
         problems_add(view, PROBLEM(status, "waiting_for_address"), "%s waits for %s",
-                     node != NULL ? node : "this host", waits_for);
+                     node != nullptr ? node : "this host", waits_for);
         if (view->facts->waits_for_code == IPC_WAIT_OTHER_ADDRESS)
             problems_remedy(view, "give the VIP an unused address in %s on every node, and %s",
                             advice_configuration(view->facts),
                             advice_restart(view->facts, ADVICE_HERE).text);
-        else if (node != NULL)
+        else if (node != nullptr)
             problems_remedy(view, "give this host that address ('ip address'), or stop the process "
                                   "that uses the port ('ss -ulpn')");
         else
@@ -119,7 +119,7 @@ bool problems_is_normal_failure(const struct snapshot_check *check)
         return false;
     if (check->decides == TRUTH_NO)
         return true;
-    return (check->role || (check->weight > 0 && !check->on_holder)) && check->detail != NULL &&
+    return (check->role || (check->weight > 0 && !check->on_holder)) && check->detail != nullptr &&
            !check->error;
 }
 
@@ -136,7 +136,7 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
         problems_remedy(view, "%s", advice_clear_failure(view->facts, check, view->self).text);
     else if (is_recovering)
         problems_remedy(view, "wait until it has passed `rise` times in a row");
-    else if (problems_remedy_for_ping(view, check) != NULL)
+    else if (problems_remedy_for_ping(view, check) != nullptr)
         problems_remedy(view, "%s", problems_remedy_for_ping(view, check));
     else if (check->weight != 0)
         problems_remedy_weight(view, check);
@@ -160,7 +160,7 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
                         advice_log(view->facts, view->self).text);
         return;
     }
-    if (check->ok == TRUTH_NO && check->detail == NULL) {
+    if (check->ok == TRUTH_NO && check->detail == nullptr) {
         problems_add(view, PROBLEM(status, "check_no_result"),
                      "check %s has had no result on %s since the start and counts as failed",
                      check->name, view->self);
@@ -212,7 +212,7 @@ static void report_notify_fault(const struct view *view, const struct snapshot_n
 /* Reports a webhook that keeps failing, because an outage would then go unreported. */
 static void judge_webhook(const struct view *view, const struct snapshot_webhook *webhook)
 {
-    if (webhook->error == NULL || webhook->failing_ms < WEBHOOK_FAILING_MIN_MS)
+    if (webhook->error == nullptr || webhook->failing_ms < WEBHOOK_FAILING_MIN_MS)
         return;
     problems_add(view, WARNING("webhook_failing"), "the webhook on %s cannot deliver messages: %s",
                  view->self, webhook->error);
@@ -227,7 +227,7 @@ static void judge_swarm(const struct view *view, const struct snapshot_list *spl
     const char *one = split->items[0];
     const char *other = split->items[1];
 
-    if (one != NULL && other != NULL) {
+    if (one != nullptr && other != nullptr) {
         problems_add(view, WARNING("swarm_split"),
                      "%s and %s are managers of different Docker Swarms, so a drain may be missed",
                      one, other);
@@ -244,7 +244,7 @@ static bool is_alike(const json_t *one, const json_t *other)
     const char *a = json_field_text_or(one, "text", "");
     const char *b = json_field_text_or(other, "text", "");
 
-    while (names[0] != NULL && names[1] != NULL) {
+    while (names[0] != nullptr && names[1] != nullptr) {
         if (strncmp(a, names[0], strlen(names[0])) == 0 &&
             strncmp(b, names[1], strlen(names[1])) == 0) {
             a += strlen(names[0]);
@@ -350,7 +350,7 @@ void problems_write(const struct problems *problems, json_t *facts)
 {
     json_t *rest = json_copy(facts);
 
-    if (rest != NULL)
+    if (rest != nullptr)
         (void)json_object_clear(facts);
     (void)json_object_set_new(facts, "status", json_string(problems_status_name(problems->status)));
     (void)json_object_set_new(facts, "problems", collect_values(problems, "text"));

@@ -38,7 +38,7 @@ static void report_unreachable_node(const struct view *view, const struct snapsh
     const char *mac = vip->conflict.mac;
     const struct snapshot_node *other = snapshot_node(view->facts, node);
 
-    if (vip->holder != NULL && strcmp(vip->holder, node) != 0)
+    if (vip->holder != nullptr && strcmp(vip->holder, node) != 0)
         problems_add(view, CRITICAL("split_brain"), "VIP %s is held by both %s and %s (%s)",
                      vip->name, vip->holder, node, mac);
     else
@@ -67,7 +67,7 @@ static void report_mismatched(const struct view *view, const struct snapshot_vip
 {
     problems_add(view, CRITICAL("held_by_unheard_node"),
                  "VIP %s is %sin use on %s, probably a node with another cluster key or name (%s)",
-                 vip->name, vip->holder != NULL ? "also " : "", vip->conflict.mac,
+                 vip->name, vip->holder != nullptr ? "also " : "", vip->conflict.mac,
                  problems_join_names(nodes).text);
     problems_remedy(view, "give all nodes the same cluster key and name; do not remove the "
                           "address by hand, because that node may be serving it");
@@ -105,7 +105,7 @@ static void report_foreign(const struct view *view, const struct snapshot_vip *v
 
     problems_add(view, CRITICAL("address_conflict"),
                  "VIP %s is %sused by %sa host outside the cluster (%s, last seen %s ago)",
-                 vip->name, vip->holder != NULL ? "also " : "",
+                 vip->name, vip->holder != nullptr ? "also " : "",
                  may_be_peer ? "a node that is not heard, or by " : "", vip->conflict.mac,
                  duration_from_ms(vip->conflict.last_ms).text);
     if (may_be_peer) {
@@ -125,7 +125,7 @@ static void report_gateway(const struct view *view, const struct snapshot_vip *v
 {
     problems_add(view, CRITICAL("address_conflict"),
                  "VIP %s is %sused by the default gateway of %s (%s)", vip->name,
-                 vip->holder != NULL ? "also " : "", view->self, vip->conflict.mac);
+                 vip->holder != nullptr ? "also " : "", view->self, vip->conflict.mac);
     problems_remedy(view,
                     "give the VIP an unused address in %s on every node. If the gateway runs "
                     "keepalived and this cluster is to replace it, stop keepalived everywhere else "
@@ -140,7 +140,7 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
 
     if (!conflict->is_known || conflict->ended)
         return false;
-    if (conflict->node != NULL)
+    if (conflict->node != nullptr)
         report_unreachable_node(view, vip, conflict->node);
     else if (mismatched.count > 0)
         report_mismatched(view, vip, &mismatched);
@@ -148,7 +148,7 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
         report_gateway(view, vip);
     else
         report_foreign(view, vip);
-    return snapshot_equals(vip->reason_code, "address_in_use") && vip->holder == NULL;
+    return snapshot_equals(vip->reason_code, "address_in_use") && vip->holder == nullptr;
 }
 
 /* A node that has stopped responding this many times is reported as the cause of the moves. */
@@ -162,13 +162,13 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
 
 bool problems_find_migration(const struct view *view, const struct snapshot_vip *vip)
 {
-    if (vip->holder != NULL || !snapshot_is_migrating(view->facts, vip))
+    if (vip->holder != nullptr || !snapshot_is_migrating(view->facts, vip))
         return false;
     if (vip->taken_on.count > 0)
         problems_add(view, CRITICAL("address_added_locally"),
                      "the migration is not finished: keepalived still has VIP %s on %s", vip->name,
                      problems_join_names(&vip->taken_on).text);
-    else if (vip->answered_by != NULL)
+    else if (vip->answered_by != nullptr)
         problems_add(view, CRITICAL("address_answered"), UNPREPARED_HOST, vip->name,
                      vip->answered_by);
     else if (vip->conflict.is_known && !vip->conflict.ended)
@@ -233,14 +233,14 @@ bool problems_find_added_locally(const struct view *view, const struct snapshot_
 
         if (strcmp(where, view->self) == 0)
             strays_list_deletions(&view->facts->host, vip, deletions, sizeof(deletions));
-        if (vip->holder != NULL)
+        if (vip->holder != nullptr)
             report_second_copy(view, vip, where, deletions);
         else
             report_only_copy(view, vip, where, deletions);
         if (deletions[0] == '\0')
             problems_refer(view, "; otherwise ", where, " to see what added it");
     }
-    return nodes->count > 0 && vip->holder == NULL;
+    return nodes->count > 0 && vip->holder == nullptr;
 }
 
 const struct snapshot_node *problems_duplicate_node(const struct view *view)
@@ -248,7 +248,7 @@ const struct snapshot_node *problems_duplicate_node(const struct view *view)
     EACH_NODE (node, view->facts)
         if (node->duplicate)
             return node;
-    return NULL;
+    return nullptr;
 }
 
 /* Names the duplicate by its MAC address, if it was seen using a VIP. */
@@ -264,7 +264,7 @@ void problems_find_duplicate(const struct view *view)
 {
     const struct snapshot_node *node = problems_duplicate_node(view);
 
-    if (node == NULL)
+    if (node == nullptr)
         return;
     problems_add(view, CRITICAL("duplicate_node"), "two hosts run as node %s; one may be a clone",
                  node->name);
@@ -272,10 +272,10 @@ void problems_find_duplicate(const struct view *view)
                     advice_disable(view->facts, name_duplicate(view).text).text);
 }
 
-/* Returns the node that stops responding most often, or NULL if none does so repeatedly. */
+/* Returns the node that stops responding most often, or nullptr if none does so repeatedly. */
 static const char *find_unstable_node(const struct view *view)
 {
-    const char *found = NULL;
+    const char *found = nullptr;
     int64_t most = SILENCES_MANY - 1;
 
     EACH_NODE (node, view->facts) {
@@ -302,7 +302,7 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
     if (!vip->flapping)
         return;
     /* A node that hears nobody may itself be the one that falls silent. */
-    if (node != NULL && (has_moved || is_known) && !problems_hears_no_peer(view->facts)) {
+    if (node != nullptr && (has_moved || is_known) && !problems_hears_no_peer(view->facts)) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text.text, node,
                      is_here ? "stalling" : "falling silent");
         problems_remedy(view, "%s%s, then check its load ('uptime')%s, and %s",

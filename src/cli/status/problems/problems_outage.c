@@ -14,9 +14,9 @@
 
 const char *problems_remedy_for_ping(const struct view *view, const struct snapshot_check *check)
 {
-    if (!check->error || check->detail == NULL ||
+    if (!check->error || check->detail == nullptr ||
         strncmp(check->detail, IPC_DETAIL_PING, strlen(IPC_DETAIL_PING)) != 0)
-        return NULL;
+        return nullptr;
     if (view->facts->lacks_units)
         return ADVICE_NO_PING;
     return ADVICE_NO_PING "; or, under systemd, set the check's `user` and run '" SCRIPT_ENABLE "'";
@@ -24,10 +24,11 @@ const char *problems_remedy_for_ping(const struct view *view, const struct snaps
 
 const struct snapshot_delay *problems_find_booted(const struct snapshot_vip *vip)
 {
-    const struct snapshot_delay *ret = NULL;
+    const struct snapshot_delay *ret = nullptr;
 
     EACH_DELAY (delay, vip)
-        if (strcmp(delay->cause, "booted") == 0 && (ret == NULL || delay->left_ms < ret->left_ms))
+        if (strcmp(delay->cause, "booted") == 0 &&
+            (ret == nullptr || delay->left_ms < ret->left_ms))
             ret = delay;
     return ret;
 }
@@ -47,25 +48,25 @@ static struct advice_text advise_repair(const struct view *view, const struct sn
 {
     const char *node = snapshot_text_or(vip->holder, "a candidate");
 
-    if (check != NULL && problems_remedy_for_ping(view, check) != NULL)
+    if (check != nullptr && problems_remedy_for_ping(view, check) != nullptr)
         return advice_format("%s", problems_remedy_for_ping(view, check));
-    if (check != NULL && check->holder_only && vip->holder == NULL)
+    if (check != nullptr && check->holder_only && vip->holder == nullptr)
         return advice_clear_failure(view->facts, check, ADVICE_EACH);
-    if (check != NULL && check->holder_only)
+    if (check != nullptr && check->holder_only)
         return advice_format("repair the checked service on %s, and start it there. If it is "
                              "repaired on another node, leave it stopped: nodes that are not "
                              "drained try it in turn, at growing intervals. To skip the wait, %s",
                              node, advice_run(view->facts, RUN_TOOL("undrain"), "that node").text);
-    if (check != NULL && check->ok == TRUTH_NO && check->decides != TRUTH_NO &&
-        check->detail != NULL)
+    if (check != nullptr && check->ok == TRUTH_NO && check->decides != TRUTH_NO &&
+        check->detail != nullptr)
         return advice_format("repair the checked service (result on %s: %s)", view->self,
                              check->detail);
-    if (check != NULL)
+    if (check != nullptr)
         return advice_format("%s to see the check's result, and repair the service",
                              advice_run(view->facts, RUN_STATUS, node).text);
-    if (vip->holder == NULL)
+    if (vip->holder == nullptr)
         return advice_format("start a candidate, or fix the failed checks of one that is running");
-    if (vip->pool != NULL)
+    if (vip->pool != nullptr)
         return advice_format(
             "read the log of the container on %s, or run its service on another node", node);
     return advice_format("repair the checked services on %s, or start another candidate", node);
@@ -78,7 +79,7 @@ static bool could_serve(const struct snapshot_node *node, const struct snapshot_
     EACH_TENANT (tenant, vip)
         if (tenant->ready && !tenant->competes && snapshot_equals(tenant->node, node->name))
             return true;
-    return vip->pool == NULL;
+    return vip->pool == nullptr;
 }
 
 /* Hides the failures of the check on single nodes from the text, which already names the check. The
@@ -96,17 +97,18 @@ void problems_advise_outage(const struct view *view, const struct snapshot_vip *
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
     const struct snapshot_check *check = problems_has_cause(vip, "unhealthy")
                                              ? snapshot_find_check(view->facts, vip->verdict_check)
-                                             : NULL;
+                                             : nullptr;
     const struct snapshot_delay *booted = problems_find_booted(vip);
     const struct advice_text repair = advise_repair(view, vip, check);
 
-    if (check != NULL) {
+    if (check != nullptr) {
         fold_failures(view->problems->critical, check->name);
         fold_failures(view->problems->warnings, check->name);
     }
-    if (booted != NULL && !peer_is_unhealthy(snapshot_node(view->facts, booted->node), vip->name))
+    if (booted != nullptr &&
+        !peer_is_unhealthy(snapshot_node(view->facts, booted->node), vip->name))
         problems_remedy(view, "%s", advise_take(view, vip, booted).text);
-    else if (drained != NULL && could_serve(drained, vip))
+    else if (drained != nullptr && could_serve(drained, vip))
         problems_remedy(view, "%s, unless its maintenance is still under way; otherwise %s",
                         advice_undrain(view->facts, drained, vip->name).text, repair.text);
     else
@@ -136,7 +138,7 @@ void problems_report_unknown(const struct view *view, const struct snapshot_vip 
 
     problems_add(view, PROBLEM(status, "vip_unknown"), "the state of VIP %s is unknown: %s",
                  vip->name, snapshot_text_or(vip->verdict_reason, "?"));
-    if (booted != NULL && problems_has_cause(vip, "startup_delay")) {
+    if (booted != nullptr && problems_has_cause(vip, "startup_delay")) {
         problems_remedy(view, "if no other host serves the VIP, %s",
                         advise_take(view, vip, booted).text);
         return;

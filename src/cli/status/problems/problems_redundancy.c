@@ -47,7 +47,7 @@ static bool find_missing_join(const struct view *view)
 {
     const struct snapshot *facts = view->facts;
 
-    if (facts->join.needed_for == NULL || facts->nodes_count > 1 || facts->min_nodes == 1 ||
+    if (facts->join.needed_for == nullptr || facts->nodes_count > 1 || facts->min_nodes == 1 ||
         facts->uptime_ms < GRACE_MS)
         return false;
     problems_add(view, WARNING("join_missing"),
@@ -71,30 +71,30 @@ static struct snapshot_list find_stopped(const struct view *view, const struct s
     struct snapshot_list ret = {0};
 
     EACH_NODE (node, view->facts)
-        if (peer_state(node) == PEER_LEFT &&
-            (vip == NULL || peer_is_candidate(node, vip) || snapshot_equals(vip->mode, "quorum")))
+        if (peer_state(node) == PEER_LEFT && (vip == nullptr || peer_is_candidate(node, vip) ||
+                                              snapshot_equals(vip->mode, "quorum")))
             snapshot_append(&ret, node->name);
     return ret;
 }
 
-/* Advises how to get a standby for `vip`, or one more node if that is NULL. */
+/* Advises how to get a standby for `vip`, or one more node if that is nullptr. */
 static void remedy_shortage(const struct view *view, const struct snapshot_vip *vip,
                             const char *otherwise)
 {
     const struct snapshot *facts = view->facts;
     const struct snapshot_list stopped = find_stopped(view, vip);
 
-    if (snapshot_is_migrating(facts, NULL))
+    if (snapshot_is_migrating(facts, nullptr))
         problems_remedy(
             view, "%s; if another host is prepared already, compare the key, and allow UDP port %d",
             advice_migrate(facts).text, (int)facts->port);
-    else if (vip != NULL && stopped.count > 1)
+    else if (vip != nullptr && stopped.count > 1)
         problems_remedy(view, "%s", advice_start(facts, problems_join_names(&stopped).text).text);
     else if (stopped.count > 0)
         problems_remedy(view, "%s; if it is running already, %s",
                         advice_start(facts, stopped.items[0]).text,
                         advice_run(facts, RUN_DOCTOR, stopped.items[0]).text);
-    else if (vip == NULL)
+    else if (vip == nullptr)
         problems_remedy(
             view,
             "start vipgossip on another host; if it runs there, compare the key and the "
@@ -120,7 +120,7 @@ static void report_too_few(const struct view *view, int live)
         problems_add(view, WARNING("too_few_nodes"), "only %d nodes are alive (min_nodes is %d)",
                      live, wanted);
     }
-    remedy_shortage(view, NULL, otherwise.text);
+    remedy_shortage(view, nullptr, otherwise.text);
     problems_suspect_key(view);
 }
 
@@ -130,7 +130,7 @@ static bool judge_startup(const struct view *view, const struct snapshot_vip *vi
 {
     const struct snapshot_delay *booted = problems_find_booted(vip);
 
-    if (booted == NULL || vip->standbys > 0)
+    if (booted == nullptr || vip->standbys > 0)
         return false;
     problems_add(view, WARNING("no_standby"),
                  "VIP %s has no standby: %s has booted, and waits for startup_delay", vip->name,
@@ -146,7 +146,7 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
     const bool lacks_task =
         snapshot_equals(vip->verdict, "unprotected") && problems_has_cause(vip, "no_role");
 
-    if (vip->verdict_intended || judge_startup(view, vip) || vip->holder == NULL ||
+    if (vip->verdict_intended || judge_startup(view, vip) || vip->holder == nullptr ||
         (!lacks_task && vip->no_standby_ms < GRACE_MS))
         return;
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
@@ -159,7 +159,7 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
                         "add a witness, a third node with `witness = true`, because one of two "
                         "voters is no majority; %s",
                         otherwise.text);
-    else if (drained != NULL)
+    else if (drained != nullptr)
         problems_remedy(view, "after the maintenance, %s",
                         advice_undrain(view->facts, drained, vip->name).text);
     else if (lacks_task)
@@ -235,7 +235,7 @@ static void judge_network(const struct view *view, const struct snapshot_vip *vi
 {
     const char *address = snapshot_entry(&view->facts->lost_networks, vip->name).text;
 
-    if (address == NULL || vip->link != IPC_LINK_UP)
+    if (address == nullptr || vip->link != IPC_LINK_UP)
         return;
     problems_add(view, WARNING("network_lost"),
                  "%s has lost the network of %s, an address of VIP %s", view->self, address,
@@ -251,7 +251,7 @@ static void judge_placement(const struct view *view, const struct snapshot_vip *
 {
     const char *address = snapshot_entry(&view->facts->misplaced_addresses, vip->name).text;
 
-    if (address == NULL)
+    if (address == nullptr)
         return;
     problems_add(view, WARNING("too_many_interfaces"),
                  "%s has VIPs on more than %d interfaces, so clients of %s (VIP %s) would miss a "
@@ -284,7 +284,7 @@ void problems_find_weakness(const struct view *view)
     problems_each_vip(view, judge_placement);
     for (size_t i = 0; i < facts->unplugged_interfaces.count; i++)
         report_unplugged(view, facts->unplugged_interfaces.items[i]);
-    if (facts->abstains_ms > 0 && facts->waits_for == NULL) {
+    if (facts->abstains_ms > 0 && facts->waits_for == nullptr) {
         problems_add(view, WARNING("voter_abstains"),
                      "%s has restarted and does not vote for another %.1f s", view->self,
                      (double)facts->abstains_ms / 1e3);

@@ -10,9 +10,9 @@ static bool would_be_served(const struct view *view, const struct snapshot_vip *
 {
     const struct snapshot_node *next = snapshot_node(view->facts, vip->next);
 
-    return vip->next != NULL && peer_state(next) == PEER_ALIVE && next->failed_check == NULL &&
-           !peer_is_unhealthy(next, vip->name) && !peer_is_drained(next, vip->name) &&
-           !snapshot_has(&vip->other_checks_on, next->name);
+    return vip->next != nullptr && peer_state(next) == PEER_ALIVE &&
+           next->failed_check == nullptr && !peer_is_unhealthy(next, vip->name) &&
+           !peer_is_drained(next, vip->name) && !snapshot_has(&vip->other_checks_on, next->name);
 }
 
 /* A drain moves every VIP of this node. */
@@ -35,9 +35,9 @@ static struct advice_text explain_stay(const struct view *view, const struct sna
     const struct snapshot_node *next = snapshot_node(view->facts, vip->next);
     const int64_t own = priority_of(snapshot_self(view->facts), vip);
 
-    if (vip->next == NULL)
+    if (vip->next == nullptr)
         return advice_format("no other node can take it");
-    if (next->failed_check != NULL)
+    if (next->failed_check != nullptr)
         return advice_format("check %s fails on %s", next->failed_check, next->name);
     if (peer_is_unhealthy(next, vip->name))
         return advice_format("%s is unhealthy", next->name);
@@ -54,7 +54,7 @@ static struct advice_text explain_stay(const struct view *view, const struct sna
 void problems_remedy_weight(const struct view *view, const struct snapshot_check *check)
 {
     const struct snapshot_vip *vip = problems_checked_vip(view, check, view->self);
-    const struct advice_text drain = vip != NULL ? offer_drain(view) : advice_format("%s", "");
+    const struct advice_text drain = vip != nullptr ? offer_drain(view) : advice_format("%s", "");
 
     if (check->weight > 0)
         problems_remedy(view,
@@ -62,7 +62,7 @@ void problems_remedy_weight(const struct view *view, const struct snapshot_check
                         "should lower it, set weight = -%d on every node%s. If the check fails on "
                         "purpose, raise this node's priority instead",
                         view->self, (int)check->weight, drain.text);
-    else if (vip != NULL)
+    else if (vip != nullptr)
         problems_remedy(view,
                         "repair the checked service. VIP %s stays on %s, because %s%s. If the "
                         "check fails on purpose, lower this node's priority instead",

@@ -46,7 +46,7 @@ bool problems_has_mismatch(const struct view *view);
 bool problems_find_migration(const struct view *view, const struct snapshot_vip *vip);
 /* Reports a VIP that another program has added. Returns true if that leaves it without a holder. */
 bool problems_find_added_locally(const struct view *view, const struct snapshot_vip *vip);
-/* Returns a node that two hosts claim to be, or NULL. That would explain VIP conflicts and
+/* Returns a node that two hosts claim to be, or nullptr. That would explain VIP conflicts and
  * moves. */
 const struct snapshot_node *problems_duplicate_node(const struct view *view);
 void problems_find_duplicate(const struct view *view);
@@ -77,8 +77,8 @@ void problems_report_unknown(const struct view *view, const struct snapshot_vip 
 /* Makes sure that status is never better than the verdict. Runs after all other rules. */
 void problems_find_unexplained(const struct view *view, const struct snapshot_vip *vip);
 
-/* Returns the remedy if the check fails because it cannot ping, and otherwise NULL. */
+/* Returns the remedy if the check fails because it cannot ping, and otherwise nullptr. */
 const char *problems_remedy_for_ping(const struct view *view, const struct snapshot_check *check);
 
-/* Returns the delay of the booted node that may claim the VIP first, or NULL. */
+/* Returns the delay of the booted node that may claim the VIP first, or nullptr. */
 const struct snapshot_delay *problems_find_booted(const struct snapshot_vip *vip);

@@ -50,7 +50,7 @@ static void fetch_free(struct fetch *fetch)
 
 static void finish_fetch(struct fetch *fetch, CURLcode code)
 {
-    struct fetch_reply reply = {.body = fetch->body != NULL ? fetch->body : "",
+    struct fetch_reply reply = {.body = fetch->body != nullptr ? fetch->body : "",
                                 .length = fetch->length,
                                 .is_truncated = fetch->is_truncated,
                                 .fetch = fetch};
@@ -77,8 +77,8 @@ static void run_curl(struct fetcher *fetcher, curl_socket_t socket, int events)
     int count;
 
     (void)curl_multi_socket_action(fetcher->multi, socket, events, &count);
-    while ((message = curl_multi_info_read(fetcher->multi, &count)) != NULL) {
-        struct fetch *fetch = NULL;
+    while ((message = curl_multi_info_read(fetcher->multi, &count)) != nullptr) {
+        struct fetch *fetch = nullptr;
 
         if (message->msg != CURLMSG_DONE)
             continue;
@@ -120,9 +120,9 @@ static uv_poll_t *watch_socket(struct fetcher *fetcher, curl_socket_t socket)
 {
     uv_poll_t *watched = calloc(1, sizeof(*watched));
 
-    if (watched == NULL || uv_poll_init_socket(fetcher->timer.loop, watched, socket) != 0) {
+    if (watched == nullptr || uv_poll_init_socket(fetcher->timer.loop, watched, socket) != 0) {
         free(watched);
-        return NULL;
+        return nullptr;
     }
     watched->data = fetcher;
     (void)curl_multi_assign(fetcher->multi, socket, watched);
@@ -137,15 +137,15 @@ static int on_socket_wanted(CURL *easy, curl_socket_t socket, int what, void *ar
 
     (void)easy;
     if (what == CURL_POLL_REMOVE) {
-        if (watched != NULL) {
-            (void)curl_multi_assign(fetcher->multi, socket, NULL);
+        if (watched != nullptr) {
+            (void)curl_multi_assign(fetcher->multi, socket, nullptr);
             uv_close((uv_handle_t *)watched, on_watched_closed);
         }
         return 0;
     }
-    if (watched == NULL)
+    if (watched == nullptr)
         watched = watch_socket(fetcher, socket);
-    if (watched == NULL)
+    if (watched == nullptr)
         return -1;
     events |= what != CURL_POLL_OUT ? UV_READABLE : 0;
     events |= what != CURL_POLL_IN ? UV_WRITABLE : 0;
@@ -158,7 +158,7 @@ static void pass_lines(struct fetch *fetch)
     const char *line = fetch->body;
     const char *end;
 
-    while ((end = memchr(line, '\n', fetch->length)) != NULL) {
+    while ((end = memchr(line, '\n', fetch->length)) != nullptr) {
         fetch->line(fetch->arg, line, (size_t)(end - line));
         fetch->length -= (size_t)(end + 1 - line);
         line = end + 1;
@@ -171,7 +171,7 @@ static bool append(char **buffer, size_t length, const char *bytes, size_t size)
 {
     char *grown = realloc(*buffer, length + size + 1);
 
-    if (grown == NULL)
+    if (grown == nullptr)
         return false;
     memcpy(grown + length, bytes, size);
     grown[length + size] = '\0';
@@ -193,7 +193,7 @@ static size_t on_body(char *bytes, size_t unit, size_t count, void *arg)
     if (!append(&fetch->body, fetch->length, bytes, size))
         return 0;
     fetch->length += size;
-    if (fetch->line != NULL)
+    if (fetch->line != nullptr)
         pass_lines(fetch);
     return size;
 }
@@ -226,12 +226,12 @@ struct fetcher *fetcher_new(uv_loop_t *loop)
 {
     struct fetcher *fetcher = calloc(1, sizeof(*fetcher));
 
-    if (fetcher == NULL)
-        return NULL;
+    if (fetcher == nullptr)
+        return nullptr;
     if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK ||
-        (fetcher->multi = curl_multi_init()) == NULL) {
+        (fetcher->multi = curl_multi_init()) == nullptr) {
         free(fetcher);
-        return NULL;
+        return nullptr;
     }
     (void)uv_timer_init(loop, &fetcher->timer);
     fetcher->timer.data = fetcher;
@@ -244,7 +244,7 @@ struct fetcher *fetcher_new(uv_loop_t *loop)
 
 void fetcher_close(struct fetcher *fetcher)
 {
-    uv_close((uv_handle_t *)&fetcher->timer, NULL);
+    uv_close((uv_handle_t *)&fetcher->timer, nullptr);
 }
 
 void fetcher_free(struct fetcher *fetcher)
@@ -256,11 +256,11 @@ void fetcher_free(struct fetcher *fetcher)
 
 static bool add_headers(struct fetch *fetch, const struct fetch_plan *plan)
 {
-    for (unsigned i = 0; plan->headers != NULL && i < plan->headers->count; i++) {
+    for (unsigned i = 0; plan->headers != nullptr && i < plan->headers->count; i++) {
         struct curl_slist *longer =
             curl_slist_append(fetch->headers, conf_word(plan->conf, plan->headers, i));
 
-        if (longer == NULL)
+        if (longer == nullptr)
             return false;
         fetch->headers = longer;
     }
@@ -269,9 +269,9 @@ static bool add_headers(struct fetch *fetch, const struct fetch_plan *plan)
 
 static void set_tls(CURL *easy, const struct fetch_tls *tls)
 {
-    if (tls->ca_file != NULL || tls->insecure) {
+    if (tls->ca_file != nullptr || tls->insecure) {
         (void)curl_easy_setopt(easy, CURLOPT_CAINFO, tls->ca_file);
-        (void)curl_easy_setopt(easy, CURLOPT_CAPATH, (const char *)NULL);
+        (void)curl_easy_setopt(easy, CURLOPT_CAPATH, (const char *)nullptr);
     } else {
         trust_system_certificates(easy);
     }
@@ -313,17 +313,17 @@ struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan
 {
     struct fetch *fetch = calloc(1, sizeof(*fetch));
 
-    if (fetch == NULL)
-        return NULL;
+    if (fetch == nullptr)
+        return nullptr;
     fetch->fetcher = fetcher;
-    fetch->body_max = plan->line != NULL ? FETCH_BODY_MAX : plan->body_max;
+    fetch->body_max = plan->line != nullptr ? FETCH_BODY_MAX : plan->body_max;
     fetch->line = plan->line;
     fetch->done = plan->done;
     fetch->arg = plan->arg;
     fetch->easy = curl_easy_init();
-    if (fetch->easy == NULL || !add_headers(fetch, plan)) {
+    if (fetch->easy == nullptr || !add_headers(fetch, plan)) {
         fetch_free(fetch);
-        return NULL;
+        return nullptr;
     }
     set_options(fetch, plan);
     (void)curl_multi_add_handle(fetcher->multi, fetch->easy);
@@ -332,7 +332,7 @@ struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan
 
 void fetch_stop(struct fetch *fetch)
 {
-    if (fetch != NULL)
+    if (fetch != nullptr)
         fetch_free(fetch);
 }
 
@@ -341,7 +341,7 @@ const char *fetch_header(const struct fetch *fetch, const char *name)
     const size_t length = strlen(name);
     char *line = fetch->head;
 
-    while (line != NULL && line < fetch->head + fetch->head_length) {
+    while (line != nullptr && line < fetch->head + fetch->head_length) {
         char *next = line + strlen(line) + 1;
 
         if (strncasecmp(line, name, length) == 0 && line[length] == ':') {
@@ -352,5 +352,5 @@ const char *fetch_header(const struct fetch *fetch, const char *name)
         }
         line = next;
     }
-    return NULL;
+    return nullptr;
 }

@@ -18,7 +18,7 @@ struct fetcher;
 struct fetch;
 
 struct fetch_reply {
-    const char *error; /* NULL if a reply was received */
+    const char *error; /* nullptr if a reply was received */
     int os_error;      /* errno of a failed connect, or 0 */
     bool is_tls_error; /* a certificate or key is unusable, or the server is not trusted */
     long status;
@@ -34,7 +34,7 @@ typedef void fetch_done(void *arg, const struct fetch_reply *reply);
 /* Called for each line of the body, without its newline. Must not start or stop a request. */
 typedef void fetch_line(void *arg, const char *line, size_t length);
 
-/* Paths that are not configured are NULL. */
+/* Paths that are not configured are nullptr. */
 struct fetch_tls {
     const char *ca_file; /* trusted in place of the system's certificates */
     const char *cert_file;
@@ -45,9 +45,9 @@ struct fetch_tls {
 
 struct fetch_plan {
     const char *url;
-    const char *socket;               /* Unix socket to connect to, or NULL */
+    const char *socket;               /* Unix socket to connect to, or nullptr */
     const struct conf *conf;          /* holds the text of `headers` */
-    const struct conf_words *headers; /* extra request headers, or NULL */
+    const struct conf_words *headers; /* extra request headers, or nullptr */
     struct fetch_tls tls;
     size_t body_max;  /* bytes of the body to buffer; 0 discards it */
     fetch_line *line; /* if set, receives the body line by line */
@@ -55,17 +55,17 @@ struct fetch_plan {
     void *arg;
 };
 
-/* Creates the context for all requests on a loop. Returns NULL if out of memory. */
+/* Creates the context for all requests on a loop. Returns nullptr if out of memory. */
 struct fetcher *fetcher_new(uv_loop_t *loop);
 /* Stop all requests first, and run the loop once more before fetcher_free(). */
 void fetcher_close(struct fetcher *fetcher);
 void fetcher_free(struct fetcher *fetcher);
 
-/* Starts a request. Returns NULL if out of memory. */
+/* Starts a request. Returns nullptr if out of memory. */
 struct fetch *fetch_start(struct fetcher *fetcher, const struct fetch_plan *plan);
-/* Cancels a request without calling `done`. Accepts NULL. */
+/* Cancels a request without calling `done`. Accepts nullptr. */
 void fetch_stop(struct fetch *fetch);
-/* Returns the value of a reply header, or NULL. May be called only from `done`. */
+/* Returns the value of a reply header, or nullptr. May be called only from `done`. */
 const char *fetch_header(const struct fetch *fetch, const char *name);
 
 /* The message for EACCES on a Unix socket. `vipgossip doctor` looks for this text. */

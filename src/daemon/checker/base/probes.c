@@ -39,7 +39,7 @@ struct probe {
     uint32_t due;        /* one bit per port that this round has yet to test; the lowest is next */
     unsigned turn;       /* index of the port with which the next regular round begins */
     int fd;              /* the socket of the attempt, or -1 */
-    uv_poll_t *poll;     /* NULL unless the attempt has to wait */
+    uv_poll_t *poll;     /* nullptr unless the attempt has to wait */
     uint64_t began_ms;   /* when the attempt began */
     uint64_t round_ms;   /* when the next regular round is due */
     uint64_t changed_ms; /* when the target last started or changed, or 0 */
@@ -177,9 +177,9 @@ static void hang_up(struct probe *probe)
 {
     if (probe->fd < 0)
         return;
-    if (probe->poll != NULL) {
+    if (probe->poll != nullptr) {
         uv_close((uv_handle_t *)probe->poll, on_closed);
-        probe->poll = NULL;
+        probe->poll = nullptr;
         probe->all->connecting--;
     }
     uv_update_time(probe->all->loop);
@@ -222,7 +222,7 @@ static bool await_reply(struct probe *probe)
 {
     uv_poll_t *poll = malloc(sizeof(*poll));
 
-    if (poll == NULL || uv_poll_init(probe->all->loop, poll, probe->fd) != 0) {
+    if (poll == nullptr || uv_poll_init(probe->all->loop, poll, probe->fd) != 0) {
         free(poll);
         return false;
     }
@@ -276,12 +276,12 @@ struct probe_result probes_request(struct probes *probes, const struct probe_tar
 {
     struct probe *probe = probes->first;
 
-    while (probe != NULL &&
+    while (probe != nullptr &&
            (probe->target.id != target->id || memcmp(&probe->target, target, sizeof(*target)) != 0))
         probe = probe->next;
-    if (probe == NULL) {
-        probe = target->port_count > 0 ? calloc(1, sizeof(*probe)) : NULL;
-        if (probe == NULL)
+    if (probe == nullptr) {
+        probe = target->port_count > 0 ? calloc(1, sizeof(*probe)) : nullptr;
+        if (probe == nullptr)
             return (struct probe_result){.outcome = PROBE_IMPOSSIBLE};
         probe->all = probes;
         probe->fd = -1;
@@ -301,7 +301,7 @@ void probes_end_unused(struct probes *probes)
 {
     struct probe **at = &probes->first;
 
-    while (*at != NULL) {
+    while (*at != nullptr) {
         struct probe *probe = *at;
 
         if (probe->is_wanted) {

@@ -33,7 +33,7 @@ static void detach(int fd)
     (void)dup2(fd, STDIN_FILENO);
     (void)close(STDOUT_FILENO);
     (void)close(STDERR_FILENO);
-    launch_close_others(NULL, 0);
+    launch_close_others(nullptr, 0);
 }
 
 /* Forks a second time, so that the sink is not the checker's child. Exits with 0 or an errno. */

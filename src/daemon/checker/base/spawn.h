@@ -31,11 +31,11 @@ struct spawn;
 typedef void spawn_ended(void *arg, enum spawn_end end, int number, const char *first_line);
 
 struct spawn_plan {
-    const char *const *arguments;   /* argv, terminated by NULL */
-    const char *const *environment; /* terminated by NULL */
+    const char *const *arguments;   /* argv, terminated by nullptr */
+    const char *const *environment; /* terminated by nullptr */
     int (*work)(const void *arg);   /* if set, runs in the child in place of a program */
     const void *work_arg;
-    const char *input;       /* text for stdin; NULL for /dev/null */
+    const char *input;       /* text for stdin; nullptr for /dev/null */
     char *output;            /* if set, gets all output; SPAWN_OUTPUT_MAX bytes and a NUL */
     bool spares_descendants; /* descendants may run and print after the program exits */
     unsigned *lingering;     /* counts killed programs that have not exited yet */
@@ -49,7 +49,7 @@ struct spawn_plan {
  * called. */
 int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **ret);
 
-/* Kills the program and its descendants without waiting. `ended` is not called. Accepts NULL. */
+/* Kills the program and its descendants without waiting. `ended` is not called. Accepts nullptr. */
 void spawn_kill(struct spawn *spawn);
 
 /* Appended to the failure of a program that should have run as another user. */

@@ -63,7 +63,7 @@ static void end_run(struct task *task, const struct containers_summary *summary)
         containers_query_path(CONTAINERS_SIMILAR, task_target(task), path);
         task->run = docker_get(&check_state->view->subscriber.watcher->docker, path, plan);
     }
-    if (task->run == NULL)
+    if (task->run == nullptr)
         report_summary(task, true);
 }
 
@@ -76,7 +76,7 @@ static void on_change(void *arg, enum view_cause cause)
     const bool is_awaited = task->running && !view->subscriber.is_waiting;
     const bool is_known = view->is_listed && view->error[0] == '\0' && !summary.is_pending;
 
-    if (is_awaited && task->run == NULL && view->error[0] != '\0') {
+    if (is_awaited && task->run == nullptr && view->error[0] != '\0') {
         task_done(task, IPC_OUTCOME_ERROR, "%s", view->error);
         return;
     }
@@ -88,7 +88,7 @@ static void on_change(void *arg, enum view_cause cause)
             task, IPC_OUTCOME_ERROR,
             "Docker replies to /_ping, but has not listed the containers within %" PRIu64 " ms",
             task_timeout_ms(task));
-    if (is_awaited && task->run == NULL && is_known)
+    if (is_awaited && task->run == nullptr && is_known)
         end_run(task, &summary);
     else if (is_known ? strcmp(summary.detail, check_state->reported.detail) != 0
                       : check_state->reported.serves && !summary.serves)
@@ -102,10 +102,10 @@ static void start(struct task *task)
 {
     struct container_check *check_state = task->state;
 
-    if (check_state->view == NULL)
+    if (check_state->view == nullptr)
         check_state->view = view_new(
             task->all->watchers, conf_word(task->conf, &task->check->socket, 0), task_target(task));
-    if (check_state->view == NULL) {
+    if (check_state->view == nullptr) {
         task_done(task, IPC_OUTCOME_ERROR, "out of memory");
         return;
     }

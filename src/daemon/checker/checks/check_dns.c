@@ -106,9 +106,9 @@ static struct polled_socket *poll_socket(struct run *run, ares_socket_t socket)
 {
     struct polled_socket *watched = calloc(1, sizeof(*watched));
 
-    if (watched == NULL || uv_poll_init_socket(run->task->loop, &watched->poll, socket) != 0) {
+    if (watched == nullptr || uv_poll_init_socket(run->task->loop, &watched->poll, socket) != 0) {
         free(watched);
-        return NULL;
+        return nullptr;
     }
     watched->poll.data = watched;
     watched->socket = socket;
@@ -123,13 +123,13 @@ static void on_socket(void *arg, ares_socket_t socket, int reads, int writes)
     struct polled_socket **at = &run->sockets;
     const int events = (reads != 0 ? UV_READABLE : 0) | (writes != 0 ? UV_WRITABLE : 0);
 
-    while (*at != NULL && (*at)->socket != socket)
+    while (*at != nullptr && (*at)->socket != socket)
         at = &(*at)->next;
-    if (*at == NULL && events != 0)
+    if (*at == nullptr && events != 0)
         *at = poll_socket(run, socket);
     struct polled_socket *watched = *at;
 
-    if (watched == NULL)
+    if (watched == nullptr)
         return;
     if (events != 0) {
         (void)uv_poll_start(&watched->poll, events, on_poll);

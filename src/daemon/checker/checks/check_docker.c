@@ -83,7 +83,7 @@ static void send_request(struct task *task, const char *path, fetch_done *done)
     task->run =
         docker_get(&engine->api, path,
                    (struct fetch_plan){.body_max = FETCH_BODY_MAX, .done = done, .arg = task});
-    if (task->run == NULL)
+    if (task->run == nullptr)
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");
 }
 
@@ -210,11 +210,11 @@ static void parse_nodes(struct docker_state *engine, const struct fetch_reply *r
 
     engine->swarm = (struct ipc_swarm){.is_current = 0};
     engine->nodes_error[0] = '\0';
-    if (error == NULL && reply->is_truncated)
+    if (error == nullptr && reply->is_truncated)
         error = "reply to /nodes exceeds 1 MiB";
-    if (error == NULL && reply->status == 200)
+    if (error == nullptr && reply->status == 200)
         error = nodes_parse(reply->body, reply->length, &engine->stack, &engine->swarm);
-    if (error != NULL)
+    if (error != nullptr)
         (void)snprintf(engine->nodes_error, sizeof(engine->nodes_error), "%s", error);
     else if (reply->status != 200)
         (void)snprintf(engine->nodes_error, sizeof(engine->nodes_error),
@@ -231,9 +231,9 @@ static void on_nodes(void *arg, const struct fetch_reply *reply)
     if (engine->swarm.is_current != 0 && task->reports_swarm && task->conf->is_open)
         stack_refresh(&engine->stack, engine->swarm.index, engine->requested_info);
     /* nodes_key() clears the low two bits, so its result is never 1 or 2. */
-    engine->fingerprint = reply->error != NULL   ? 2
-                          : reply->status == 200 ? 1
-                                                 : nodes_key(reply->body);
+    engine->fingerprint = reply->error != nullptr ? 2
+                          : reply->status == 200  ? 1
+                                                  : nodes_key(reply->body);
     if (engine->requested_info || engine->fingerprint == engine->last_fingerprint)
         end_run(task);
     else
@@ -252,7 +252,7 @@ static void store_managers(struct docker_state *engine, const json_t *document)
         char host[CONF_HOST_MAX + 1];
         uint16_t port;
 
-        if (text != NULL && conf_split_host_port(text, host, &port) &&
+        if (text != nullptr && conf_split_host_port(text, host, &port) &&
             conf_address_parse(host, &engine->managers[engine->manager_count]))
             engine->manager_count++;
     }
@@ -314,10 +314,11 @@ static void on_info(void *arg, const struct fetch_reply *reply)
     struct task *task = arg;
     char text[IPC_DETAIL_MAX];
 
-    if (reply->error != NULL || reply->status != 200) {
+    if (reply->error != nullptr || reply->status != 200) {
         (void)snprintf(text, sizeof(text), "/info: HTTP status %ld%s%s", reply->status,
-                       reply->error != NULL ? ", " : "",
-                       reply->error != NULL ? reply->error : docker_explain_status(reply->status));
+                       reply->error != nullptr ? ", " : "",
+                       reply->error != nullptr ? reply->error
+                                               : docker_explain_status(reply->status));
         end_without_info(task, text);
     } else if (reply->is_truncated) {
         end_without_info(task, "reply to /info exceeds 1 MiB");
@@ -391,7 +392,7 @@ static void on_ping(void *arg, const struct fetch_reply *reply)
 
     if (failure.text[0] != '\0') {
         fail_run(task, failure.text, "");
-    } else if (swarm != NULL) {
+    } else if (swarm != nullptr) {
         handle_swarm_header(task, swarm);
     } else {
         engine->state[0] = '\0';

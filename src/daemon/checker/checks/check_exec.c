@@ -70,7 +70,7 @@ static bool is_ping_denied(void)
     if (setuid(getuid()) < 0)
         return errno == EPERM;
     return prctl(PR_CAPBSET_READ, CAP_NET_RAW, 0, 0, 0) == 0 &&
-           getxattr("/bin/ping", "security.capability", NULL, 0) > 0;
+           getxattr("/bin/ping", "security.capability", nullptr, 0) > 0;
 }
 
 /* Runs in a child, because reading a script may block. Returns 0 if ping is the cause. */
@@ -149,7 +149,7 @@ static void start(struct task *task)
                                      .node = task->conf->nodes[task->setup->self].name};
     char node[NAME_TEXT];
     char check[NAME_TEXT];
-    const char *const environment[] = {search_path, node, check, NULL};
+    const char *const environment[] = {search_path, node, check, nullptr};
     struct spawn_plan plan = {.environment = environment, .ended = on_ended};
 
     if (task->lingering >= SPAWN_LINGERING_MAX) {

@@ -39,13 +39,13 @@ static bool report_failure(struct task *task, const struct fetch_reply *reply)
 
     if (reply->os_error == EACCES && check->socket.count > 0)
         task_done(task, IPC_OUTCOME_ERROR, FETCH_DENIED, conf_word(task->conf, &check->socket, 0));
-    else if (reply->error != NULL)
+    else if (reply->error != nullptr)
         task_done(task, reply->is_tls_error ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED, "%s",
                   reply->error);
     else if (reply->status < check->status_min || reply->status > check->status_max)
         task_done(task, IPC_OUTCOME_FAILED, "status %ld, expected %u to %u", reply->status,
                   check->status_min, check->status_max);
-    else if (text[0] != '\0' && memmem(reply->body, reply->length, text, strlen(text)) == NULL)
+    else if (text[0] != '\0' && memmem(reply->body, reply->length, text, strlen(text)) == nullptr)
         task_done(task, IPC_OUTCOME_FAILED, "status %ld, but \"%s\" is not in the %s",
                   reply->status, secret_has_any(text) ? SECRET_HIDDEN : text,
                   reply->is_truncated ? "first MiB of the response" : "response");
@@ -59,7 +59,7 @@ static void on_done(void *arg, const struct fetch_reply *reply)
     struct task *task = arg;
     struct http_check *http = task->state;
     const uint64_t now_ns = uv_hrtime();
-    const bool is_silent = reply->error != NULL && reply->status == 0;
+    const bool is_silent = reply->error != nullptr && reply->status == 0;
 
     if (is_silent && is_within_grace(task, now_ns)) {
         task_done(task, IPC_OUTCOME_OK, GRACE_DETAIL, (now_ns - http->passed_ns) / NS_PER_MS);
@@ -73,13 +73,13 @@ static void on_done(void *arg, const struct fetch_reply *reply)
 
 static const char *word_or_null(const struct task *task, const struct conf_words *words)
 {
-    return words->count > 0 ? conf_word(task->conf, words, 0) : NULL;
+    return words->count > 0 ? conf_word(task->conf, words, 0) : nullptr;
 }
 
 /* If the file is unreadable, ends the run and returns true. libcurl would not report the cause. */
 static bool fail_if_unreadable(struct task *task, const char *key, const char *path)
 {
-    if (path == NULL || access(path, R_OK) == 0)
+    if (path == nullptr || access(path, R_OK) == 0)
         return false;
     /* The end of a long path is more informative than its start. */
     const size_t length = strlen(path);
@@ -119,7 +119,7 @@ static void start(struct task *task)
         task_set_timeout_result(task, IPC_OUTCOME_OK, GRACE_DETAIL,
                                 (late_ns - http->passed_ns) / NS_PER_MS);
     task->run = fetch_start(task->all->fetcher, &plan);
-    if (task->run == NULL)
+    if (task->run == nullptr)
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");
 }
 

@@ -29,12 +29,12 @@ enum presence {
 /* Prints the concatenated words, and returns `presence`. */
 static enum presence print_result(enum presence presence, const char *const words[])
 {
-    for (size_t i = 0; words[i] != NULL; i++)
+    for (size_t i = 0; words[i] != nullptr; i++)
         (void)!write(STDOUT_FILENO, words[i], strlen(words[i]));
     return presence;
 }
 
-#define RESULT(presence, ...) print_result(presence, (const char *const[]){__VA_ARGS__, NULL})
+#define RESULT(presence, ...) print_result(presence, (const char *const[]){__VA_ARGS__, nullptr})
 
 /* Reads /proc/PID/NAME. Returns false if the process is gone or hidden. */
 static bool read_proc(const char *pid, const char *name, char *ret, size_t size)
@@ -57,7 +57,7 @@ static bool is_running(const char *pid, char name[static COMM_MAX + 1])
         return false;
     begin = strchr(stat, '(');
     end = strrchr(stat, ')');
-    if (begin == NULL || end == NULL || end < begin || end[1] == '\0')
+    if (begin == nullptr || end == nullptr || end < begin || end[1] == '\0')
         return false;
     size_t length = (size_t)(end - begin - 1);
     length = length < COMM_MAX ? length : COMM_MAX;
@@ -75,7 +75,7 @@ static bool has_name(const char *pid, const char *comm, const char *wanted)
     if (!read_proc(pid, "cmdline", command, sizeof(command)))
         return false;
     const char *slash = strrchr(command, '/');
-    return strcmp(slash != NULL ? slash + 1 : command, wanted) == 0;
+    return strcmp(slash != nullptr ? slash + 1 : command, wanted) == 0;
 }
 
 struct search {

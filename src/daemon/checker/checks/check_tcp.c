@@ -11,7 +11,7 @@
 #include <stdlib.h>
 
 struct run {
-    struct task *task; /* NULL once the run is reported or stopped */
+    struct task *task; /* nullptr once the run is reported or stopped */
     uv_getaddrinfo_t lookup;
     uv_connect_t connect;
     uv_tcp_t socket;
@@ -26,7 +26,7 @@ static void try_next_address(struct run *run);
 /* Frees the run, and reports a failure if its task is still waiting for a result. */
 static void finish_run(struct run *run)
 {
-    if (run->task != NULL)
+    if (run->task != nullptr)
         task_done(run->task, IPC_OUTCOME_FAILED, "%s: %s", task_target(run->task),
                   uv_strerror(run->error));
     uv_freeaddrinfo(run->addresses);
@@ -53,8 +53,8 @@ static void on_connected(uv_connect_t *connect, int status)
     struct task *task = run->task;
 
     run->error = status;
-    if (task != NULL && status == 0) {
-        run->task = NULL;
+    if (task != nullptr && status == 0) {
+        run->task = nullptr;
         task_done(task, IPC_OUTCOME_OK, "%s accepts connections", task_target(task));
     }
     close_socket(run);
@@ -64,7 +64,7 @@ static void try_next_address(struct run *run)
 {
     const struct addrinfo *address = run->next;
 
-    if (run->task == NULL || address == NULL) {
+    if (run->task == nullptr || address == nullptr) {
         finish_run(run);
         return;
     }
@@ -92,7 +92,7 @@ static void resolve_host(struct run *run, const char *host, const char *service)
 {
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
                              .ai_flags = AI_NUMERICSERV | AI_NUMERICHOST};
-    struct addrinfo *addresses = NULL;
+    struct addrinfo *addresses = nullptr;
 
     if (getaddrinfo(host, service, &hints, &addresses) == 0) {
         on_resolved(&run->lookup, 0, addresses);
@@ -111,7 +111,7 @@ static void start(struct task *task)
     uint16_t port = 0;
     struct run *run = calloc(1, sizeof(*run));
 
-    if (run == NULL || !conf_split_host_port(task_target(task), host, &port)) {
+    if (run == nullptr || !conf_split_host_port(task_target(task), host, &port)) {
         free(run);
         task_done(task, IPC_OUTCOME_FAILED, "out of memory");
         return;
@@ -127,7 +127,7 @@ static void stop(struct task *task)
 {
     struct run *run = task->run;
 
-    run->task = NULL;
+    run->task = nullptr;
     if (run->has_socket)
         close_socket(run);
     else

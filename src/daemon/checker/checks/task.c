@@ -104,7 +104,7 @@ void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, 
     else if (!task->has_risen)
         task->has_risen =
             ++task->pass_count >= (task->check->rise_at_start ? task->check->rise : 1U);
-    task->run = NULL;
+    task->run = nullptr;
     task->running = false;
     (void)uv_timer_stop(&task->timeout);
     task_schedule_next(task);
@@ -140,7 +140,7 @@ static void on_timeout(uv_timer_t *timer)
         (void)uv_timer_start(&task->timeout, on_timeout, extension_ms(task), 0);
         return;
     }
-    if (task->kind->stop != NULL)
+    if (task->kind->stop != nullptr)
         task->kind->stop(task);
     task_done(task, task->timeout_outcome, "%s", task->timeout_detail);
 }
@@ -161,7 +161,7 @@ static void on_due(uv_timer_t *timer)
 
 int task_spawn(struct task *task, struct spawn_plan *plan)
 {
-    struct spawn *spawn = NULL;
+    struct spawn *spawn = nullptr;
 
     plan->lingering = &task->lingering;
     plan->arg = task;
@@ -179,8 +179,8 @@ struct task *task_new(uv_loop_t *loop, const struct task_kind *kind)
 {
     struct task *task = calloc(1, sizeof(*task) + kind->state_size);
 
-    if (task == NULL)
-        return NULL;
+    if (task == nullptr)
+        return nullptr;
     *task = (struct task){.loop = loop, .kind = kind, .state = task + 1, .open_timers = 2};
     (void)uv_timer_init(loop, &task->due);
     (void)uv_timer_init(loop, &task->timeout);
@@ -206,7 +206,7 @@ void task_follow(struct task *task, struct holding holding)
     /* Without fail_open, the start's retry must get its chance: after a power cut, the first start
      * may fail on every node. */
     if ((holding.failed & ~before.failed) != 0 &&
-        conf_find_vip_without_fail_open(task->conf, task->check) == NULL)
+        conf_find_vip_without_fail_open(task->conf, task->check) == nullptr)
         task->takeover_ns = 0;
     if (before.starting != 0 && holding.starting == 0)
         task_run_now(task);

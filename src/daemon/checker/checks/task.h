@@ -51,7 +51,7 @@ struct task {
     struct task *next; /* in the list of ended tasks */
 };
 
-/* Returns a task whose first run is due at once, or NULL if out of memory. */
+/* Returns a task whose first run is due at once, or nullptr if out of memory. */
 struct task *task_new(uv_loop_t *loop, const struct task_kind *kind);
 /* Schedules the next run one interval after the start of the last one. */
 void task_schedule_next(struct task *task);

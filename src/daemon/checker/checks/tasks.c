@@ -22,7 +22,7 @@ static void on_closed(uv_handle_t *timer)
     task->open_timers--;
 }
 
-/* Removes and returns the task that already runs this check, or returns NULL. */
+/* Removes and returns the task that already runs this check, or returns nullptr. */
 static struct task *detach_task(struct tasks *tasks, const struct conf *conf, unsigned check)
 {
     struct conf_reload reload = {.after = conf};
@@ -30,22 +30,22 @@ static struct task *detach_task(struct tasks *tasks, const struct conf *conf, un
     for (unsigned i = 0; i < CHECKS_MAX; i++) {
         struct task *task = tasks->running[i];
 
-        if (task == NULL)
+        if (task == nullptr)
             continue;
         reload.before = task->conf;
         if (conf_change_is_same_check(&reload, i, check)) {
-            tasks->running[i] = NULL;
+            tasks->running[i] = nullptr;
             return task;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void tasks_free(struct tasks *tasks)
 {
     struct task **at = &tasks->ended;
 
-    while (*at != NULL) {
+    while (*at != nullptr) {
         struct task *task = *at;
 
         if (task->open_timers > 0 || task->lingering > 0) {
@@ -61,18 +61,18 @@ static void end_task(struct tasks *tasks, unsigned check)
 {
     struct task *task = tasks->running[check];
 
-    if (task == NULL)
+    if (task == nullptr)
         return;
-    if (task->running && task->kind->stop != NULL)
+    if (task->running && task->kind->stop != nullptr)
         task->kind->stop(task);
     task->running = false;
-    if (task->kind->end != NULL)
+    if (task->kind->end != nullptr)
         task->kind->end(task);
     uv_close((uv_handle_t *)&task->due, on_closed);
     uv_close((uv_handle_t *)&task->timeout, on_closed);
     task->next = tasks->ended;
     tasks->ended = task;
-    tasks->running[check] = NULL;
+    tasks->running[check] = nullptr;
 }
 
 void tasks_end(struct tasks *tasks)
@@ -88,13 +88,13 @@ static void configure(const struct tasks *tasks, struct task *task, const struct
     task->conf = &setup->conf;
     task->check = &setup->conf.checks[check];
     task->all = tasks;
-    if (task->kind->configure != NULL)
+    if (task->kind->configure != nullptr)
         task->kind->configure(task);
 }
 
 int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup)
 {
-    struct task *unchanged[CHECKS_MAX] = {NULL};
+    struct task *unchanged[CHECKS_MAX] = {nullptr};
     bool has_docker = false;
     int result = 0;
 
@@ -108,11 +108,11 @@ int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup)
 
         if (check->kind == CONF_CHECK_NONE)
             continue; /* a reload can leave empty slots */
-        if (check->holder_only && unchanged[i] == NULL)
+        if (check->holder_only && unchanged[i] == nullptr)
             continue; /* see tasks_follow() */
-        task = unchanged[i] != NULL ? unchanged[i] : task_new(tasks->loop, kinds[check->kind]);
+        task = unchanged[i] != nullptr ? unchanged[i] : task_new(tasks->loop, kinds[check->kind]);
         tasks->running[i] = task;
-        if (task == NULL) {
+        if (task == nullptr) {
             result = -ENOMEM;
             continue;
         }
@@ -120,7 +120,7 @@ int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup)
         /* Only the first docker check reports the swarm, because a node can be in only one. */
         task->reports_swarm = !has_docker;
         has_docker = has_docker || check->kind == CONF_CHECK_DOCKER;
-        if (unchanged[i] != NULL && !task->running)
+        if (unchanged[i] != nullptr && !task->running)
             task_schedule_next(task);
     }
     return result;
@@ -136,9 +136,9 @@ static int follow_check(struct tasks *tasks, const struct ipc_setup *setup, unsi
         end_task(tasks, index);
         return 0;
     }
-    if (tasks->running[index] == NULL) {
+    if (tasks->running[index] == nullptr) {
         tasks->running[index] = task_new(tasks->loop, kinds[check->kind]);
-        if (tasks->running[index] == NULL)
+        if (tasks->running[index] == nullptr)
             return -ENOMEM;
         configure(tasks, tasks->running[index], setup, index);
     }
@@ -162,13 +162,13 @@ int tasks_follow(struct tasks *tasks, const struct ipc_setup *setup, struct hold
 void tasks_run_now(struct tasks *tasks, const char *name)
 {
     for (unsigned i = 0; i < CHECKS_MAX; i++)
-        if (tasks->running[i] != NULL && strcmp(tasks->running[i]->check->name, name) == 0)
+        if (tasks->running[i] != nullptr && strcmp(tasks->running[i]->check->name, name) == 0)
             task_run_now(tasks->running[i]);
 }
 
 void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer)
 {
     for (unsigned i = 0; i < CHECKS_MAX; i++)
-        if (tasks->running[i] != NULL)
+        if (tasks->running[i] != nullptr)
             gateway_on_reply(tasks->running[i], answer);
 }

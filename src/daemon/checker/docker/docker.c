@@ -57,7 +57,7 @@ struct docker_text docker_explain_failure(const struct docker *docker,
 {
     struct docker_text ret;
 
-    if (reply->error != NULL)
+    if (reply->error != nullptr)
         return explain_silence(docker, reply);
     (void)snprintf(ret.text, sizeof(ret.text), DOCKER_STATUS_TEXT, path, reply->status,
                    docker_explain_status(reply->status));
@@ -66,14 +66,14 @@ struct docker_text docker_explain_failure(const struct docker *docker,
 
 struct docker_text docker_read_ping(struct docker *docker, const struct fetch_reply *reply)
 {
-    if (reply->error != NULL || reply->status != 200)
+    if (reply->error != nullptr || reply->status != 200)
         return docker_explain_failure(docker, reply, "/_ping");
     const char *version = fetch_header(reply->fetch, "Api-Version");
-    const size_t length = version != NULL ? strspn(version, "0123456789.") : 0;
+    const size_t length = version != nullptr ? strspn(version, "0123456789.") : 0;
     const bool is_valid = length > 0 && length < sizeof(docker->version) && version[length] == '\0';
 
     (void)snprintf(docker->version, sizeof(docker->version), "%s", is_valid ? version : "");
-    docker->is_podman = fetch_header(reply->fetch, "Libpod-Api-Version") != NULL;
+    docker->is_podman = fetch_header(reply->fetch, "Libpod-Api-Version") != nullptr;
     return (struct docker_text){""};
 }
 
@@ -87,7 +87,7 @@ struct fetch *docker_get(const struct docker *docker, const char *path, struct f
     (void)snprintf(url.text, sizeof(url.text), "http://%s%s%s%s", host,
                    version[0] != '\0' ? "/v" : "", version, path);
     plan.url = url.text;
-    plan.socket = is_tcp(docker) ? NULL : docker->endpoint;
+    plan.socket = is_tcp(docker) ? nullptr : docker->endpoint;
     return fetch_start(docker->fetcher, &plan);
 }
 
@@ -102,7 +102,7 @@ static void make_parsable(char *text, size_t length)
             digits++;
             continue;
         }
-        if (digits > DIGITS_MAX && strchr(".eE", text[i]) == NULL)
+        if (digits > DIGITS_MAX && strchr(".eE", text[i]) == nullptr)
             memcpy(text + i - 2, (const char[]){'e', '2'}, 2);
         digits = 0;
         if (text[i] == '"')
@@ -114,14 +114,14 @@ static void make_parsable(char *text, size_t length)
 
 json_t *docker_parse(const char *text, size_t length)
 {
-    json_t *ret = json_loadb(text, length, 0, NULL);
-    char *copy = ret == NULL && length > 0 ? malloc(length) : NULL;
+    json_t *ret = json_loadb(text, length, 0, nullptr);
+    char *copy = ret == nullptr && length > 0 ? malloc(length) : nullptr;
 
-    if (copy == NULL)
+    if (copy == nullptr)
         return ret;
     memcpy(copy, text, length);
     make_parsable(copy, length);
-    ret = json_loadb(copy, length, 0, NULL);
+    ret = json_loadb(copy, length, 0, nullptr);
     free(copy);
     return ret;
 }
@@ -130,7 +130,7 @@ const char *docker_string(const json_t *object, const char *key)
 {
     const char *text = json_string_value(json_object_get(object, key));
 
-    return text != NULL ? text : "";
+    return text != nullptr ? text : "";
 }
 
 bool docker_string_is(const json_t *object, const char *key, const char *text)

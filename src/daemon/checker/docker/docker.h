@@ -37,8 +37,8 @@ struct docker_text docker_explain_failure(const struct docker *docker,
 /* Returns a hint to append to a message about this HTTP status, or "". */
 const char *docker_explain_status(long status);
 
-/* Parses a reply or an event. Returns NULL if it is not JSON. A NUL in a string becomes U+FFFD, and
- * an integer that may exceed 63 bits becomes a real number. */
+/* Parses a reply or an event. Returns nullptr if it is not JSON. A NUL in a string becomes U+FFFD,
+ * and an integer that may exceed 63 bits becomes a real number. */
 json_t *docker_parse(const char *text, size_t length);
 
 /* Returns true if the socket is a mount of a file that the host has deleted since. */

@@ -40,7 +40,7 @@ static bool has_name(const json_t *item, const char *name)
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *text = json_string_value(json_array_get(names, i));
 
-        if (text != NULL && text[0] == '/' && strcmp(text + 1, name) == 0)
+        if (text != nullptr && text[0] == '/' && strcmp(text + 1, name) == 0)
             return true;
     }
     return false;
@@ -65,7 +65,7 @@ static bool is_global_task(const json_t *item)
     const char *node = docker_string(labels, "com.docker.swarm.node.id");
     const char *slot = strchr(docker_string(labels, "com.docker.swarm.task.name"), '.');
 
-    return slot != NULL && strncmp(slot + 1, node, strlen(node)) == 0 &&
+    return slot != nullptr && strncmp(slot + 1, node, strlen(node)) == 0 &&
            slot[1 + strlen(node)] == '.';
 }
 
@@ -92,22 +92,22 @@ static struct container *find_container(const struct containers *containers, con
 {
     struct container *container = containers->first;
 
-    while (container != NULL && strcmp(container->id, id) != 0)
+    while (container != nullptr && strcmp(container->id, id) != 0)
         container = container->next;
     return container;
 }
 
-/* Returns NULL if the ID is invalid or there is no room. */
+/* Returns nullptr if the ID is invalid or there is no room. */
 static struct container *add_container(struct containers *containers, const char *id,
                                        uint64_t now_ns)
 {
     struct container *container =
         docker_is_word(id, CONTAINER_ID_SIZE) && containers->count < CONTAINERS_MAX
             ? malloc(sizeof(*container))
-            : NULL;
+            : nullptr;
 
-    if (container == NULL)
-        return NULL;
+    if (container == nullptr)
+        return nullptr;
     *container = (struct container){.next = containers->first,
                                     .outdated_facts = BIT(CONTAINER_FACTS) - 1,
                                     .state = CONTAINER_STOPPING,
@@ -123,12 +123,12 @@ static struct container *add_container(struct containers *containers, const char
     return container;
 }
 
-/* Stores a fact, and takes over the reference to it. NULL forgets the fact. */
+/* Stores a fact, and takes over the reference to it. nullptr forgets the fact. */
 static void set_fact(struct container *container, enum container_fact fact, json_t *value)
 {
     json_decref(container->facts[fact]);
     container->facts[fact] = value;
-    if (value != NULL && !json_is_integer(value))
+    if (value != nullptr && !json_is_integer(value))
         container->outdated_facts &= ~BIT(fact);
     else
         container->outdated_facts |= BIT(fact);
@@ -142,7 +142,7 @@ static void copy_image_labels(const struct containers *containers, struct contai
     if (image[0] == '\0')
         set_fact(container, CONTAINER_IMAGE, json_object());
     for (const struct container *each = containers->first;
-         each != NULL && !json_is_object(container->facts[CONTAINER_IMAGE]); each = each->next)
+         each != nullptr && !json_is_object(container->facts[CONTAINER_IMAGE]); each = each->next)
         if (json_is_object(each->facts[CONTAINER_IMAGE]) && strcmp(image_of(each), image) == 0)
             set_fact(container, CONTAINER_IMAGE, json_incref(each->facts[CONTAINER_IMAGE]));
 }
@@ -158,8 +158,8 @@ static void note_restart(struct container *container, uint64_t now_ns)
     container->probed = (struct probe_result){.outcome = PROBE_PENDING};
     container->state = CONTAINER_STOPPING;
     json_object_clear(container->left_networks);
-    set_fact(container, CONTAINER_GATEWAY, NULL);
-    set_fact(container, CONTAINER_DETAILS, NULL);
+    set_fact(container, CONTAINER_GATEWAY, nullptr);
+    set_fact(container, CONTAINER_DETAILS, nullptr);
 }
 
 static void note_exit(struct container *container)
@@ -171,10 +171,11 @@ static void note_exit(struct container *container)
 /* Reveals a restart whose events were missed. */
 static bool has_new_endpoint(json_t *before, const json_t *after)
 {
-    for (void *at = json_object_iter(before); at != NULL; at = json_object_iter_next(before, at)) {
+    for (void *at = json_object_iter(before); at != nullptr;
+         at = json_object_iter_next(before, at)) {
         const json_t *endpoint = json_object_get(after, json_object_iter_key(at));
 
-        if (endpoint != NULL &&
+        if (endpoint != nullptr &&
             !docker_string_is(endpoint, "EndpointID",
                               docker_string(json_object_iter_value(at), "EndpointID")))
             return true;
@@ -195,7 +196,7 @@ static void apply_entry(const struct containers *containers, struct container *c
         (container->has_exited && state != CONTAINER_STOPPING))
         note_restart(container, reply->now_ns);
     if (is_moved)
-        set_fact(container, CONTAINER_GATEWAY, NULL);
+        set_fact(container, CONTAINER_GATEWAY, nullptr);
     if (!json_equal(before, after))
         container->outdated_facts |= NETWORK_FACTS;
     set_fact(container, CONTAINER_ENTRY, json_incref(item));
@@ -217,10 +218,10 @@ static void apply_entry(const struct containers *containers, struct container *c
 }
 
 /* Returns true if a list has yet to catch up with the container's last event. `item` is its entry,
- * or NULL if the list omits it. */
+ * or nullptr if the list omits it. */
 static bool is_lagging(const struct container *container, const json_t *item, uint64_t sent_ns)
 {
-    const unsigned state = item != NULL ? BIT(state_from_list(item)) : STATE_UNLISTED;
+    const unsigned state = item != nullptr ? BIT(state_from_list(item)) : STATE_UNLISTED;
 
     return sent_ns < container->lags_until_ns && (container->lagging_states & state) != 0;
 }
@@ -259,7 +260,7 @@ void containers_query_path(enum containers_query query, const char *name,
 
 static json_t *parse_reply(const struct containers_reply *reply)
 {
-    return reply->status == 200 ? docker_parse(reply->json, reply->length) : NULL;
+    return reply->status == 200 ? docker_parse(reply->json, reply->length) : nullptr;
 }
 
 bool containers_apply_list(struct containers *containers, const struct containers_reply *reply)
@@ -275,13 +276,13 @@ bool containers_apply_list(struct containers *containers, const struct container
         containers->is_global = is_global_task(item);
         struct container *container = find_container(containers, docker_string(item, "Id"));
 
-        if (container == NULL) {
+        if (container == nullptr) {
             container = add_container(containers, docker_string(item, "Id"), reply->now_ns);
-            if (container != NULL && !containers->is_listed &&
-                strstr(docker_string(item, "Status"), "Less than a second") == NULL)
+            if (container != nullptr && !containers->is_listed &&
+                strstr(docker_string(item, "Status"), "Less than a second") == nullptr)
                 container->started_ns = 0;
         }
-        if (container != NULL && !has_changed_since(container, reply->sent_ns) &&
+        if (container != nullptr && !has_changed_since(container, reply->sent_ns) &&
             !is_lagging(container, item, reply->sent_ns))
             apply_entry(containers, container, item, reply);
     }
@@ -294,7 +295,7 @@ void containers_end_listing(struct containers *containers, uint64_t sent_ns)
     struct container **at = &containers->first;
 
     containers->is_listed = true;
-    while (*at != NULL) {
+    while (*at != nullptr) {
         struct container *container = *at;
 
         if (has_changed_since(container, sent_ns) || sent_ns < container->lags_until_ns) {
@@ -330,7 +331,7 @@ void containers_find_similar(struct containers *containers, const char *json, si
             containers->similar[0] = '\0';
             break;
         }
-        if (strstr(service, containers->name) != NULL)
+        if (strstr(service, containers->name) != nullptr)
             (void)snprintf(containers->similar, sizeof(containers->similar), "%s", service);
     }
     json_decref(list);
@@ -377,18 +378,18 @@ static void apply_event(struct container *container, const json_t *event, uint64
     } else if (strcmp(action, "disconnect") == 0) {
         /* Docker 28 frees the address of a crashed container well before it reports "die", and
          * lists the address until then. */
-        if (container->left_networks == NULL)
+        if (container->left_networks == nullptr)
             container->left_networks = json_object();
         (void)json_object_set_new(container->left_networks, network, json_true());
     } else if (strcmp(action, "connect") == 0 &&
                json_object_del(container->left_networks, network) == 0) {
         (void)json_object_del(container_networks(container), network);
-        set_fact(container, CONTAINER_GATEWAY, NULL);
+        set_fact(container, CONTAINER_GATEWAY, nullptr);
     }
     container->state = state > container->state ? state : container->state;
 }
 
-/* Returns the container that an event is about, or NULL if the event is of no interest. A pool
+/* Returns the container that an event is about, or nullptr if the event is of no interest. A pool
  * looks at every container, as the entry has the last word on its labels. */
 static struct container *find_event_container(struct containers *containers, const json_t *event,
                                               uint64_t now_ns)
@@ -402,14 +403,15 @@ static struct container *find_event_container(struct containers *containers, con
     if (!docker_string_is(event, "Type", "container") ||
         docker_string_is(event, "Action", "create") ||
         docker_string_is(event, "Action", "update") || docker_string_is(event, "Action", "remove"))
-        return NULL;
+        return nullptr;
     struct container *container = find_container(containers, docker_string(actor, "ID"));
 
     /* Only these events reveal the end of a container that waits for its restart. */
     if (docker_string_is(event, "Action", "stop") || docker_string_is(event, "Action", "destroy"))
-        return container != NULL && container->facts[CONTAINER_ENTRY] != NULL ? container : NULL;
-    if (container == NULL && (name[0] == '\0' || has_label(attributes, name) ||
-                              docker_string_is(attributes, "name", name)))
+        return container != nullptr && container->facts[CONTAINER_ENTRY] != nullptr ? container
+                                                                                    : nullptr;
+    if (container == nullptr && (name[0] == '\0' || has_label(attributes, name) ||
+                                 docker_string_is(attributes, "name", name)))
         return add_container(containers, docker_string(actor, "ID"), now_ns);
     return container;
 }
@@ -460,7 +462,7 @@ static bool is_dismissal(const json_t *event)
     const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
 
     if (docker_string_is(event, "Action", "stop"))
-        return json_object_get(attributes, LABEL_SWARM_SERVICE) == NULL;
+        return json_object_get(attributes, LABEL_SWARM_SERVICE) == nullptr;
     return docker_string_is(event, "Action", "destroy") ||
            docker_string_is(event, "Action", "remove");
 }
@@ -473,7 +475,7 @@ bool containers_apply_event(struct containers *containers, const json_t *event, 
     if (may_be_missed)
         endings_note_removal(&containers->endings,
                              docker_string(json_object_get(event, "Actor"), "ID"));
-    if (container == NULL)
+    if (container == nullptr)
         return may_be_missed;
     apply_event(container, event, now_ns);
     note_ending(&containers->endings, container, event, now_ns);
@@ -487,19 +489,19 @@ bool containers_apply_event(struct containers *containers, const json_t *event, 
 
 void containers_forget_events(struct containers *containers)
 {
-    for (struct container *each = containers->first; each != NULL; each = each->next) {
+    for (struct container *each = containers->first; each != nullptr; each = each->next) {
         each->stops_until_ns = each->lags_until_ns = 0;
         json_object_clear(each->left_networks);
     }
-    endings_note_removal(&containers->endings, NULL);
+    endings_note_removal(&containers->endings, nullptr);
 }
 
 void containers_expire_health(struct containers *containers)
 {
-    for (const struct container *each = containers->first; each != NULL; each = each->next)
+    for (const struct container *each = containers->first; each != nullptr; each = each->next)
         if ((container_due_facts(each) & BIT(CONTAINER_DETAILS)) != 0)
             return; /* inspect all first, or with a slow Docker the last ones never get a turn */
-    for (struct container *each = containers->first; each != NULL; each = each->next)
+    for (struct container *each = containers->first; each != nullptr; each = each->next)
         if (each->state == CONTAINER_RUNNING && each->health != CONTAINER_RUNNING)
             each->outdated_facts |= BIT(CONTAINER_DETAILS);
 }
@@ -510,7 +512,7 @@ unsigned container_due_facts(const struct container *container)
         return BIT(CONTAINER_ENTRY);
     if (container->state != CONTAINER_STOPPING)
         return container->outdated_facts & container->wanted_facts;
-    if (!container->has_crashed || container->facts[CONTAINER_ENTRY] == NULL)
+    if (!container->has_crashed || container->facts[CONTAINER_ENTRY] == nullptr)
         return 0;
     return container->outdated_facts & container->wanted_facts & BIT(CONTAINER_IMAGE);
 }
@@ -541,19 +543,19 @@ const char *container_fact_name(enum container_fact fact)
 static void apply_filtered_list(const struct containers *containers, struct container *container,
                                 const json_t *list, const struct containers_reply *reply)
 {
-    json_t *item = NULL;
+    json_t *item = nullptr;
 
-    for (size_t i = 0; item == NULL && i < json_array_size(list); i++)
+    for (size_t i = 0; item == nullptr && i < json_array_size(list); i++)
         if (docker_string_is(json_array_get(list, i), "Id", container->id))
             item = json_array_get(list, i);
     if (is_lagging(container, item, reply->sent_ns))
         return;
-    if (item != NULL && belongs_to_table(containers, item)) {
+    if (item != nullptr && belongs_to_table(containers, item)) {
         apply_entry(containers, container, item, reply);
         return;
     }
     container->lags_until_ns = 0;
-    set_fact(container, CONTAINER_ENTRY, NULL);
+    set_fact(container, CONTAINER_ENTRY, nullptr);
     container->outdated_facts &= ~BIT(CONTAINER_ENTRY);
     container->listed_ns = reply->sent_ns;
     container->state = CONTAINER_STOPPING;
@@ -576,11 +578,11 @@ static void apply_fact(struct container *container, enum container_fact fact, js
         value = json_object_get(json_object_get(document, "Config"), "Labels");
     else if (fact == CONTAINER_GATEWAY)
         value = json_object_get(json_object_get(document, "Containers"), container->id);
-    if (document != NULL || status == 404)
+    if (document != nullptr || status == 404)
         set_fact(container, fact,
                  json_is_object(value) || json_is_array(value) ? json_incref(value)
                                                                : json_object());
-    else if (container->facts[fact] == NULL)
+    else if (container->facts[fact] == nullptr)
         set_fact(container, fact, json_integer(status));
 }
 
@@ -598,9 +600,9 @@ bool containers_apply_fact(struct containers *containers, const char *id, enum c
 {
     struct container *container = find_container(containers, id);
 
-    if (container != NULL && reply->status != 0 && fact != CONTAINER_DETAILS)
+    if (container != nullptr && reply->status != 0 && fact != CONTAINER_DETAILS)
         container->unanswered_ns = 0;
-    if (container == NULL || container->event_ns >= reply->sent_ns ||
+    if (container == nullptr || container->event_ns >= reply->sent_ns ||
         (fact == CONTAINER_ENTRY && container->listed_ns >= reply->sent_ns))
         return true;
     json_t *document = parse_reply(reply);
@@ -614,9 +616,9 @@ bool containers_apply_fact(struct containers *containers, const char *id, enum c
     if ((container->outdated_facts & BIT(fact)) != 0)
         back_off(container, reply->now_ns);
     else if (fact == CONTAINER_IMAGE)
-        for (struct container *each = containers->first; each != NULL; each = each->next)
+        for (struct container *each = containers->first; each != nullptr; each = each->next)
             if (each != container && strcmp(image_of(each), image_of(container)) == 0 &&
-                each->facts[CONTAINER_ENTRY] != NULL)
+                each->facts[CONTAINER_ENTRY] != nullptr)
                 set_fact(each, fact, json_incref(container->facts[fact]));
     return is_usable;
 }
@@ -637,7 +639,7 @@ struct containers_summary containers_judge(const struct containers *containers, 
     const char *name = containers->name;
     enum container_state best = CONTAINER_STOPPING;
 
-    for (const struct container *each = containers->first; each != NULL; each = each->next) {
+    for (const struct container *each = containers->first; each != nullptr; each = each->next) {
         enum container_state state = container_state(each);
 
         if (state == CONTAINER_RUNNING && each->started_ns != 0 &&
@@ -646,7 +648,7 @@ struct containers_summary containers_judge(const struct containers *containers, 
             ret.wait_ns = each->started_ns + CONTAINER_SETTLE_NS - now_ns;
         }
         best = state < best ? state : best;
-        ret.count += each->facts[CONTAINER_ENTRY] != NULL ? 1 : 0;
+        ret.count += each->facts[CONTAINER_ENTRY] != nullptr ? 1 : 0;
         /* A list that lags for one container must not hold back the news of the others. */
         if (container_due_facts(each) != 0 && (each->lags_until_ns == 0 || each->backoff_ns == 0))
             ret.is_pending = true;

@@ -48,8 +48,8 @@ enum container_fact {
 struct container {
     struct container *next;
     char id[CONTAINER_ID_SIZE];
-    /* NULL if unknown, or the HTTP status if Docker has refused the request. A container without an
-     * entry is only kept to outdate the replies that are under way. */
+    /* nullptr if unknown, or the HTTP status if Docker has refused the request. A container without
+     * an entry is only kept to outdate the replies that are under way. */
     json_t *facts[CONTAINER_FACTS];
     unsigned wanted_facts;   /* one bit per fact that the owner of the table needs */
     unsigned outdated_facts; /* one bit per fact that is missing or may have changed */
@@ -157,7 +157,7 @@ const char *container_fact_name(enum container_fact fact);
 bool containers_apply_fact(struct containers *containers, const char *id, enum container_fact fact,
                            const struct containers_reply *reply);
 
-/* Returns the endpoints in its entry, by the name of their network, or NULL. */
+/* Returns the endpoints in its entry, by the name of their network, or nullptr. */
 json_t *container_networks(const struct container *container);
 
 /* Returns the state, including the health from the details. */

@@ -24,13 +24,13 @@ unsigned networks_needed_facts(const struct container *container)
 {
     json_t *all = container_networks(container);
     const json_t *labels = json_object_get(container->facts[CONTAINER_ENTRY], "Labels");
-    const bool is_task = json_object_get(labels, LABEL_SWARM_SERVICE) != NULL;
+    const bool is_task = json_object_get(labels, LABEL_SWARM_SERVICE) != nullptr;
     size_t routed = 0;
 
-    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at))
+    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at))
         routed += has_gateway(json_object_iter_value(at)) ? 1 : 0;
     const bool may_be_overlaid = routed == 0 || routed < json_object_size(all) ||
-                                 (is_task && json_object_get(all, "bridge") == NULL);
+                                 (is_task && json_object_get(all, "bridge") == nullptr);
 
     return (may_be_overlaid ? 1U << CONTAINER_GATEWAY : 0) |
            (routed > 0 && json_object_size(all) > 1 ? 1U << CONTAINER_NETWORKS : 0);
@@ -40,13 +40,13 @@ bool networks_are_gone(const struct container *container)
 {
     json_t *all = container_networks(container);
 
-    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at))
-        if (json_object_get(container->left_networks, json_object_iter_key(at)) == NULL)
+    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at))
+        if (json_object_get(container->left_networks, json_object_iter_key(at)) == nullptr)
             return false;
     return json_object_size(container->left_networks) > 0;
 }
 
-/* Returns the network's entry in the list of all networks, or NULL. */
+/* Returns the network's entry in the list of all networks, or nullptr. */
 static const json_t *find_network(const struct container *container, const char *name)
 {
     const json_t *all = container->facts[CONTAINER_NETWORKS];
@@ -54,7 +54,7 @@ static const json_t *find_network(const struct container *container, const char 
     for (size_t i = 0; i < json_array_size(all); i++)
         if (docker_string_is(json_array_get(all, i), "Name", name))
             return json_array_get(all, i);
-    return NULL;
+    return nullptr;
 }
 
 /* A network with gateway_mode=routed opens a port without a host port. */
@@ -123,12 +123,12 @@ unsigned networks_list_ports(const struct container *container, bool with_expose
     return count;
 }
 
-/* Returns the driver of a network that puts the container directly on a link, or NULL. */
+/* Returns the driver of a network that puts the container directly on a link, or nullptr. */
 static const char *direct_driver(const struct container *container, const char *name)
 {
     const char *driver = docker_string(find_network(container, name), "Driver");
 
-    return strcmp(driver, "macvlan") == 0 || strcmp(driver, "ipvlan") == 0 ? driver : NULL;
+    return strcmp(driver, "macvlan") == 0 || strcmp(driver, "ipvlan") == 0 ? driver : nullptr;
 }
 
 const char *networks_unsupported_kind(const struct container *container)
@@ -138,25 +138,25 @@ const char *networks_unsupported_kind(const struct container *container)
     json_t *all = container_networks(container);
     struct ipc_port unused[IPC_PORTS_MAX];
 
-    if (strcmp(mode, "host") == 0 || json_object_get(all, "host") != NULL)
+    if (strcmp(mode, "host") == 0 || json_object_get(all, "host") != nullptr)
         return "host";
     if (strcmp(mode, "none") == 0)
         return "none";
     if (strncmp(mode, "container:", strlen("container:")) == 0)
         return "container";
     if (networks_list_ports(container, false, unused) > 0)
-        return NULL;
-    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at))
-        if (direct_driver(container, json_object_iter_key(at)) != NULL)
+        return nullptr;
+    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at))
+        if (direct_driver(container, json_object_iter_key(at)) != nullptr)
             return direct_driver(container, json_object_iter_key(at));
-    return NULL;
+    return nullptr;
 }
 
 bool networks_has_mesh(const struct container *container)
 {
     json_t *all = container_networks(container);
 
-    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at)) {
         const char *name = json_object_iter_key(at);
 
         if (strcmp(name, "ingress") == 0 ||
@@ -172,7 +172,7 @@ bool networks_reachable_unmapped(const struct container *container,
     const json_t *ports = ports_of(container);
     const char *obstacle = networks_unsupported_kind(container);
 
-    if (obstacle != NULL)
+    if (obstacle != nullptr)
         return strcmp(obstacle, "host") == 0 || strcmp(obstacle, "container") == 0;
     if (networks_has_mesh(container))
         return true;
@@ -197,9 +197,9 @@ bool networks_reachable_unmapped(const struct container *container,
 static bool can_publish(const struct container *container, const char *name, const json_t *endpoint)
 {
     return !json_is_true(json_object_get(find_network(container, name), "Internal")) &&
-           json_object_get(container->left_networks, name) == NULL &&
-           direct_driver(container, name) == NULL &&
-           (has_gateway(endpoint) || json_object_get(endpoint, "Gateway") == NULL ||
+           json_object_get(container->left_networks, name) == nullptr &&
+           direct_driver(container, name) == nullptr &&
+           (has_gateway(endpoint) || json_object_get(endpoint, "Gateway") == nullptr ||
             strcmp(name, "bridge") == 0);
 }
 
@@ -229,16 +229,16 @@ static const json_t *find_address(const struct container *container, int family,
                                   struct conf_address *ret)
 {
     json_t *all = container_networks(container);
-    const json_t *best = NULL;
+    const json_t *best = nullptr;
     const char *best_name = "";
 
     if (read_address(container->facts[CONTAINER_GATEWAY],
                      family == AF_INET ? "IPv4Address" : "IPv6Address", ret))
         return container->facts[CONTAINER_GATEWAY];
-    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at)) {
         const json_t *endpoint = json_object_iter_value(at);
         const char *name = json_object_iter_key(at);
-        const int order = best != NULL ? compare_endpoints(endpoint, best) : 1;
+        const int order = best != nullptr ? compare_endpoints(endpoint, best) : 1;
         struct conf_address address;
 
         if ((order > 0 || (order == 0 && strcmp(name, best_name) < 0)) &&
@@ -258,9 +258,9 @@ const char *networks_address(const struct container *container, int family,
 {
     const json_t *endpoint = find_address(container, family, ret);
 
-    if (endpoint == NULL)
+    if (endpoint == nullptr)
         endpoint = find_address(container, family == AF_INET ? AF_INET6 : AF_INET, ret);
-    return endpoint != NULL ? docker_string(endpoint, "EndpointID") : NULL;
+    return endpoint != nullptr ? docker_string(endpoint, "EndpointID") : nullptr;
 }
 
 static bool is_in_network(const json_t *endpoint, const struct conf_address *address)
@@ -279,13 +279,13 @@ const char *networks_bypass_driver(const struct container *container,
 {
     json_t *all = container_networks(container);
 
-    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at)) {
         const char *driver = direct_driver(container, json_object_iter_key(at));
 
-        if (driver != NULL && is_in_network(json_object_iter_value(at), address))
+        if (driver != nullptr && is_in_network(json_object_iter_value(at), address))
             return driver;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the lowest port, because the order of the list varies. Podman leaves "IP" empty. */

@@ -11,18 +11,19 @@ unsigned networks_needed_facts(const struct container *container);
 bool networks_are_gone(const struct container *container);
 
 /* Returns the kind of network that keeps Docker from publishing the container's ports: "host",
- * "container", "none", "macvlan" or "ipvlan", or else NULL. The last two need CONTAINER_NETWORKS.
+ * "container", "none", "macvlan" or "ipvlan", or else nullptr. The last two need
+ * CONTAINER_NETWORKS.
  */
 const char *networks_unsupported_kind(const struct container *container);
 
 /* Gets the container's address on the network through which Docker publishes its ports: of `family`
  * if it has one, and otherwise of the other. Returns the ID of that endpoint, which changes
- * with every start, or NULL if there is none. */
+ * with every start, or nullptr if there is none. */
 const char *networks_address(const struct container *container, int family,
                              struct conf_address *ret);
 
 /* Returns the driver of a second network through which the container would reply to the neighbours
- * of `address` directly, past the host's address translation, or NULL. */
+ * of `address` directly, past the host's address translation, or nullptr. */
 const char *networks_bypass_driver(const struct container *container,
                                    const struct conf_address *address);
 

@@ -35,11 +35,11 @@ enum container_state state_from_list(const json_t *item)
         return CONTAINER_PAUSED;
     if (!docker_string_is(item, "State", "running"))
         return CONTAINER_STOPPING;
-    if (strstr(status, "(unhealthy)") != NULL)
+    if (strstr(status, "(unhealthy)") != nullptr)
         return CONTAINER_UNHEALTHY;
-    if (strstr(status, "(health: starting)") != NULL)
+    if (strstr(status, "(health: starting)") != nullptr)
         return CONTAINER_STARTING;
-    if (strstr(status, "(healthy)") != NULL)
+    if (strstr(status, "(healthy)") != nullptr)
         return CONTAINER_HEALTHY;
     return parse_health(docker_string(json_object_get(item, "Health"), "Status"));
 }
@@ -82,7 +82,7 @@ static enum container_state health_from_details(const json_t *details)
     const char *kind = json_string_value(json_array_get(json_object_get(check, "Test"), 0));
     const json_t *health = json_object_get(json_object_get(details, "State"), "Health");
 
-    if (kind != NULL && strcmp(kind, "NONE") == 0)
+    if (kind != nullptr && strcmp(kind, "NONE") == 0)
         return CONTAINER_RUNNING;
     return parse_health(docker_string(health, "Status"));
 }
@@ -109,7 +109,7 @@ static int signal_number(const char *text)
 
 static bool has_fixed_port(json_t *bindings)
 {
-    for (void *at = json_object_iter(bindings); at != NULL;
+    for (void *at = json_object_iter(bindings); at != nullptr;
          at = json_object_iter_next(bindings, at)) {
         const json_t *first = json_array_get(json_object_iter_value(at), 0);
 
@@ -125,7 +125,7 @@ void state_apply_details(struct container *container, const json_t *details)
     const json_t *timeout = json_object_get(config, "StopTimeout");
     const json_int_t seconds = json_integer_value(timeout);
 
-    if (config != NULL || json_object_get(details, "State") != NULL) {
+    if (config != nullptr || json_object_get(details, "State") != nullptr) {
         container->stop_signal = signal_number(docker_string(config, "StopSignal"));
         container->health = health_from_details(details);
         container->has_fixed_port =

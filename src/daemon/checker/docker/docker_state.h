@@ -13,5 +13,5 @@ enum container_state state_from_list(const json_t *item);
 /* Returns one bit for each state that a current list cannot show after an event with `action`. */
 unsigned state_ruled_out_by(const char *action);
 
-/* Applies the reply to /containers/ID/json. An unusable one, or NULL, changes nothing. */
+/* Applies the reply to /containers/ID/json. An unusable one, or nullptr, changes nothing. */
 void state_apply_details(struct container *container, const json_t *details);

@@ -19,7 +19,7 @@ uint64_t nodes_key(const char *node_id)
     unsigned char digest[crypto_generichash_BYTES_MIN];
 
     (void)crypto_generichash(digest, sizeof(digest), (const unsigned char *)node_id,
-                             strlen(node_id), NULL, 0);
+                             strlen(node_id), nullptr, 0);
     const uint64_t key = bytes_get(digest, 8) & KEY_MASK;
     return key != 0 ? key : PAUSED << 1;
 }
@@ -59,7 +59,7 @@ static void add_stack_node(json_t *node, const char *id, struct ipc_stack *ret)
 
 static const char *parse_node(json_t *node, const struct stack *stack, struct ipc_swarm *ret)
 {
-    const char *id = NULL;
+    const char *id = nullptr;
     const char *text = "active";
     json_int_t index = 0;
 
@@ -75,11 +75,11 @@ static const char *parse_node(json_t *node, const struct stack *stack, struct ip
     if (availability == 0 && stack_includes(stack, nodes_key(id)))
         add_stack_node(node, id, &ret->stack);
     if (availability == 0)
-        return NULL;
+        return nullptr;
     if (ret->count == SWARM_EXCEPTIONS_MAX)
         return "more than 256 nodes are drained or paused";
     ret->exceptions[ret->count++] = nodes_key(id) | availability;
-    return NULL;
+    return nullptr;
 }
 
 static int compare_keys(const void *a, const void *b)
@@ -109,20 +109,20 @@ const char *nodes_parse(const char *body, size_t length, const struct stack *sta
                         struct ipc_swarm *ret)
 {
     json_t *nodes = docker_parse(body, length);
-    const char *error = json_is_array(nodes) ? NULL : "malformed reply to /nodes";
+    const char *error = json_is_array(nodes) ? nullptr : "malformed reply to /nodes";
 
-    for (size_t i = 0; error == NULL && i < json_array_size(nodes); i++)
+    for (size_t i = 0; error == nullptr && i < json_array_size(nodes); i++)
         error = parse_node(json_array_get(nodes, i), stack, ret);
-    if (error != NULL || json_array_size(nodes) > SWARM_EXCEPTIONS_MAX)
+    if (error != nullptr || json_array_size(nodes) > SWARM_EXCEPTIONS_MAX)
         ret->key_count = 0; /* a partial list would make the other nodes look removed */
     json_decref(nodes);
-    if (error != NULL)
+    if (error != nullptr)
         return error;
     qsort(ret->exceptions, ret->count, sizeof(ret->exceptions[0]), compare_keys);
     remove_duplicates(ret);
     ret->stack.is_assumed = stack->is_assumed;
     ret->is_current = 1;
-    return NULL;
+    return nullptr;
 }
 
 /* The filter is {"desired-state":["ready","running"],"KIND":["ID"]}. A task that is waiting to be
@@ -152,8 +152,8 @@ static bool runs_daemon(const json_t *task)
     const json_t *container = json_object_get(json_object_get(task, "Spec"), "ContainerSpec");
     const char *program = json_string_value(json_array_get(json_object_get(container, "Args"), 0));
 
-    return strstr(docker_string(container, "Image"), "vipgossip") != NULL &&
-           (program == NULL || strcmp(program, "vipgossip") != 0);
+    return strstr(docker_string(container, "Image"), "vipgossip") != nullptr &&
+           (program == nullptr || strcmp(program, "vipgossip") != 0);
 }
 
 static void request_tasks(struct stack *stack, const char *kind, const char *id, fetch_done *done)
@@ -166,19 +166,19 @@ static void request_tasks(struct stack *stack, const char *kind, const char *id,
                    (struct fetch_plan){.body_max = FETCH_BODY_MAX, .done = done, .arg = stack});
 }
 
-/* Returns the list of tasks, or NULL. After a transient failure the previous list stays in
+/* Returns the list of tasks, or nullptr. After a transient failure the previous list stays in
  * effect. */
 static json_t *parse_tasks(struct stack *stack, const struct fetch_reply *reply)
 {
-    stack->request = NULL;
-    if (reply->error != NULL || reply->is_truncated || reply->status >= 500)
-        return NULL;
-    json_t *tasks = reply->status == 200 ? docker_parse(reply->body, reply->length) : NULL;
+    stack->request = nullptr;
+    if (reply->error != nullptr || reply->is_truncated || reply->status >= 500)
+        return nullptr;
+    json_t *tasks = reply->status == 200 ? docker_parse(reply->body, reply->length) : nullptr;
     stack->is_assumed = !json_is_array(tasks);
     if (!stack->is_assumed)
         return tasks;
     json_decref(tasks);
-    return NULL;
+    return nullptr;
 }
 
 static void on_service_tasks(void *arg, const struct fetch_reply *reply)
@@ -186,7 +186,7 @@ static void on_service_tasks(void *arg, const struct fetch_reply *reply)
     struct stack *stack = arg;
     json_t *tasks = parse_tasks(stack, reply);
 
-    if (tasks == NULL)
+    if (tasks == nullptr)
         return;
     stack->count = 0;
     for (size_t i = 0; i < json_array_size(tasks) && stack->count < NODES_MAX; i++) {
@@ -205,7 +205,7 @@ static void on_own_tasks(void *arg, const struct fetch_reply *reply)
     struct stack *stack = arg;
     json_t *tasks = parse_tasks(stack, reply);
 
-    if (tasks == NULL)
+    if (tasks == nullptr)
         return;
     stack->service[0] = '\0';
     for (size_t i = 0; i < json_array_size(tasks); i++) {
@@ -226,7 +226,7 @@ static void on_own_tasks(void *arg, const struct fetch_reply *reply)
 /* A node that has just joined has no task yet, so a changed node list is acted on one run later. */
 void stack_refresh(struct stack *stack, uint32_t index, bool is_forced)
 {
-    const bool is_due = is_forced || (stack->is_outdated && stack->request == NULL);
+    const bool is_due = is_forced || (stack->is_outdated && stack->request == nullptr);
 
     stack->is_outdated = (stack->is_outdated && !is_due) || stack->index != index;
     stack->index = index;

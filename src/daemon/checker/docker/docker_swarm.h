@@ -19,7 +19,7 @@
 /* Where vipgossip runs as a Swarm service. All zeros means that no such service is known. */
 struct stack {
     const struct docker *docker;
-    struct fetch *request; /* in progress, or NULL */
+    struct fetch *request; /* in progress, or nullptr */
     char node[STACK_ID_SIZE];
     char service[STACK_ID_SIZE];
     bool is_assumed;  /* tasks cannot be listed, so every node is assumed to have one */
@@ -35,6 +35,6 @@ void stack_refresh(struct stack *stack, uint32_t index, bool is_forced);
 /* Returns the key of a NodeID: its hash with the low two bits cleared, never 0 [SPEC F7]. */
 uint64_t nodes_key(const char *node_id);
 
-/* Parses a reply to /nodes into the zeroed `ret`. Returns NULL, or an error message. */
+/* Parses a reply to /nodes into the zeroed `ret`. Returns nullptr, or an error message. */
 const char *nodes_parse(const char *body, size_t length, const struct stack *stack,
                         struct ipc_swarm *ret);

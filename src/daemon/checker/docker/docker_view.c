@@ -23,22 +23,22 @@ static bool start_request(struct view_request *request, const char *path, fetch_
     const struct fetch_plan plan = {.body_max = VIEW_REPLY_MAX, .done = done, .arg = request};
 
     request->fetch = docker_get(&request->view->subscriber.watcher->docker, path, plan);
-    return request->fetch != NULL;
+    return request->fetch != nullptr;
 }
 
 static void stop_requests(struct view_request *requests, unsigned count)
 {
     for (unsigned i = 0; i < count; i++) {
         fetch_stop(requests[i].fetch);
-        requests[i].fetch = NULL;
+        requests[i].fetch = nullptr;
     }
 }
 
 static struct containers_reply end_request(struct view_request *request,
                                            const struct fetch_reply *reply)
 {
-    request->fetch = NULL;
-    return (struct containers_reply){.status = reply->error == NULL ? reply->status : 0,
+    request->fetch = nullptr;
+    return (struct containers_reply){.status = reply->error == nullptr ? reply->status : 0,
                                      .json = reply->body,
                                      .length = reply->length,
                                      .sent_ns = request->sent_ns,
@@ -56,7 +56,7 @@ static void fail_list(struct view *view, const struct fetch_reply *reply)
     const struct docker *docker = &view->subscriber.watcher->docker;
 
     view->is_listed = false;
-    if (reply->error != NULL || reply->status != 200)
+    if (reply->error != nullptr || reply->status != 200)
         fail_view(view, docker_explain_failure(docker, reply, "/containers/json").text);
     else if (reply->is_truncated)
         fail_view(view, "Docker's reply to /containers/json is larger than 32 MiB");
@@ -79,7 +79,7 @@ static void on_lookup(void *arg, const struct fetch_reply *reply)
 static bool look_up(struct view *view, struct container *container, enum container_fact fact)
 {
     const uint64_t now_ns = uv_hrtime();
-    struct view_request *vacant = NULL;
+    struct view_request *vacant = nullptr;
     char path[CONTAINERS_PATH_SIZE];
     unsigned young = 0;
 
@@ -91,14 +91,14 @@ static bool look_up(struct view *view, struct container *container, enum contain
         if (now_ns - each->sent_ns > RESEND_AFTER_NS)
             stop_requests(each, 1);
         /* Inspections can hang, so they get only half of the slots. */
-        if (each->fetch == NULL)
+        if (each->fetch == nullptr)
             vacant = fact != CONTAINER_DETAILS || i < VIEW_LOOKUPS_MAX / 2 ? each : vacant;
         else if (each->fact == fact && strcmp(each->id, container->id) == 0)
             return true;
         else if (now_ns - each->sent_ns < SLOW_LOOKUP_NS)
             young++;
     }
-    if (vacant == NULL || young >= LOOKUP_BURST)
+    if (vacant == nullptr || young >= LOOKUP_BURST)
         return false;
     *vacant = (struct view_request){.view = view, .sent_ns = now_ns, .fact = fact};
     memcpy(vacant->id, container->id, sizeof(vacant->id));
@@ -115,7 +115,7 @@ static void on_timer(uv_timer_t *timer)
     bool has_room = true;
 
     for (unsigned fact = 0; fact < CONTAINER_FACTS; fact++) {
-        for (struct container *each = view->containers.first; has_room && each != NULL;
+        for (struct container *each = view->containers.first; has_room && each != nullptr;
              each = each->next) {
             if ((container_due_facts(each) & 1U << fact) == 0)
                 continue;
@@ -139,7 +139,7 @@ void view_look_up(struct view *view)
 static bool is_listing(const struct view *view)
 {
     for (unsigned i = 0; i < CONTAINERS_QUERIES; i++)
-        if (view->lists[i].fetch != NULL)
+        if (view->lists[i].fetch != nullptr)
             return true;
     return false;
 }
@@ -167,7 +167,7 @@ static void start_listing(struct view *view, uint64_t now_ns)
 
     stop_requests(view->lists, CONTAINERS_QUERIES);
     view->unanswered_ns = view->unanswered_ns != 0 ? view->unanswered_ns : now_ns;
-    view->has_event_stream = view->subscriber.watcher->stream != NULL;
+    view->has_event_stream = view->subscriber.watcher->stream != nullptr;
     for (unsigned i = 0; i < (name[0] != '\0' ? CONTAINERS_QUERIES : 1); i++) {
         view->lists[i] = (struct view_request){.view = view, .sent_ns = now_ns};
         containers_query_path((enum containers_query)i, name, path);
@@ -184,7 +184,7 @@ static void on_ping(void *arg, const char *error)
     const uint64_t now_ns = uv_hrtime();
     const uint64_t age_ns = now_ns - view->lists[0].sent_ns;
 
-    if (error != NULL) {
+    if (error != nullptr) {
         fail_view(view, error);
     } else {
         view->error[0] = '\0';
@@ -201,7 +201,7 @@ static void on_event(void *arg, const json_t *event)
 {
     struct view *view = arg;
 
-    if (event == NULL) {
+    if (event == nullptr) {
         view->has_event_stream = false;
         containers_forget_events(&view->containers);
         notify(view, VIEW_REPLY);
@@ -216,22 +216,23 @@ const char *view_overdue_request(const struct view *view, uint64_t now_ns)
 {
     if (is_listing(view) && now_ns - view->unanswered_ns > OVERDUE_NS)
         return container_fact_name(CONTAINER_ENTRY);
-    for (const struct container *each = view->containers.first; each != NULL; each = each->next) {
+    for (const struct container *each = view->containers.first; each != nullptr;
+         each = each->next) {
         const unsigned due = container_due_facts(each) & ~(1U << CONTAINER_DETAILS);
 
         if (due != 0 && each->unanswered_ns != 0 && now_ns - each->unanswered_ns > OVERDUE_NS)
             return container_fact_name((enum container_fact)__builtin_ctz(due));
     }
-    return NULL;
+    return nullptr;
 }
 
 struct view *view_new(struct watchers *watchers, const char *endpoint, const char *name)
 {
     struct view *view = calloc(1, sizeof(*view));
 
-    if (view == NULL || !watch_join(watchers, endpoint, &view->subscriber)) {
+    if (view == nullptr || !watch_join(watchers, endpoint, &view->subscriber)) {
         free(view);
-        return NULL;
+        return nullptr;
     }
     view->subscriber.on_ping = on_ping;
     view->subscriber.on_event = on_event;
@@ -249,7 +250,7 @@ static void on_closed(uv_handle_t *timer)
 
 void view_close(struct view *view)
 {
-    if (view == NULL)
+    if (view == nullptr)
         return;
     stop_requests(view->lists, CONTAINERS_QUERIES);
     stop_requests(view->lookups, VIEW_LOOKUPS_MAX);

@@ -23,7 +23,7 @@
 /* A request for a list, or for a fact about one container. */
 struct view_request {
     struct view *view;
-    struct fetch *fetch; /* NULL unless in progress */
+    struct fetch *fetch; /* nullptr unless in progress */
     uint64_t sent_ns;
     enum container_fact fact;
     char id[CONTAINER_ID_SIZE];
@@ -51,12 +51,12 @@ struct view {
 };
 
 /* Creates a view of the containers of `name` (see struct containers), for which the caller sets
- * `changed` and `arg`. Returns NULL if out of memory. */
+ * `changed` and `arg`. Returns nullptr if out of memory. */
 struct view *view_new(struct watchers *watchers, const char *endpoint, const char *name);
-/* Stops all requests. The loop frees the view. Accepts NULL. */
+/* Stops all requests. The loop frees the view. Accepts nullptr. */
 void view_close(struct view *view);
 
-/* Returns the name of a request that Docker has left without a reply for too long, or NULL.
+/* Returns the name of a request that Docker has left without a reply for too long, or nullptr.
  * Inspections do not count, because they block while Docker works on a container. */
 const char *view_overdue_request(const struct view *view, uint64_t now_ns);
 

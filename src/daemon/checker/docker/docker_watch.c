@@ -24,7 +24,7 @@
 
 static void pass_event(const struct watcher *watcher, const json_t *event)
 {
-    for (const struct subscriber *each = watcher->subscribers; each != NULL; each = each->next)
+    for (const struct subscriber *each = watcher->subscribers; each != nullptr; each = each->next)
         each->on_event(each->arg, event);
 }
 
@@ -32,7 +32,7 @@ static void on_line(void *arg, const char *line, size_t length)
 {
     json_t *event = docker_parse(line, length);
 
-    if (event != NULL)
+    if (event != nullptr)
         pass_event(arg, event);
     json_decref(event);
 }
@@ -41,11 +41,11 @@ static void on_stream_ended(void *arg, const struct fetch_reply *reply)
 {
     struct watcher *watcher = arg;
 
-    watcher->stream = NULL;
+    watcher->stream = nullptr;
     watcher->is_refused = reply->status >= 400;
-    if (!watcher->is_refused && watcher->ping == NULL)
+    if (!watcher->is_refused && watcher->ping == nullptr)
         watcher->pinged_ns = 0; /* Docker may have stopped since */
-    pass_event(watcher, NULL);
+    pass_event(watcher, nullptr);
 }
 
 /* Subscribes to /events. `since` ensures that no event is lost between a listing and the start of
@@ -54,7 +54,7 @@ static void open_stream(struct watcher *watcher)
 {
     char path[sizeof(EVENT_FILTERS) + 64];
 
-    (void)snprintf(path, sizeof(path), "/events?since=%lld&filters=%s", (long long)time(NULL),
+    (void)snprintf(path, sizeof(path), "/events?since=%lld&filters=%s", (long long)time(nullptr),
                    EVENT_FILTERS);
     watcher->stream =
         docker_get(&watcher->docker, path,
@@ -63,9 +63,9 @@ static void open_stream(struct watcher *watcher)
 
 static void pass_ping(struct watcher *watcher, const char *error)
 {
-    if (error != NULL)
+    if (error != nullptr)
         watcher->pinged_ns = 0;
-    for (struct subscriber *each = watcher->subscribers; each != NULL; each = each->next) {
+    for (struct subscriber *each = watcher->subscribers; each != nullptr; each = each->next) {
         if (!each->is_waiting)
             continue;
         each->is_waiting = false;
@@ -93,10 +93,10 @@ static void on_ping(void *arg, const struct fetch_reply *reply)
     struct watcher *watcher = arg;
     const struct docker_text failure = docker_read_ping(&watcher->docker, reply);
 
-    watcher->ping = NULL;
+    watcher->ping = nullptr;
     if (failure.text[0] != '\0')
         detect_deleted_socket(watcher);
-    else if (watcher->stream != NULL)
+    else if (watcher->stream != nullptr)
         watcher->is_refused = false;
     else
         open_stream(watcher);
@@ -110,18 +110,18 @@ void watch_ping(struct subscriber *subscriber, uint64_t age_max_ns)
     const uint64_t age_ns = now_ns - watcher->pinged_ns;
 
     subscriber->is_waiting = true;
-    if (watcher->ping != NULL && age_ns < PING_RESEND_NS)
+    if (watcher->ping != nullptr && age_ns < PING_RESEND_NS)
         return;
-    if (watcher->ping == NULL && watcher->pinged_ns > subscriber->pinged_ns &&
+    if (watcher->ping == nullptr && watcher->pinged_ns > subscriber->pinged_ns &&
         age_ns < age_max_ns) {
-        pass_ping(watcher, NULL);
+        pass_ping(watcher, nullptr);
         return;
     }
     fetch_stop(watcher->ping);
     watcher->pinged_ns = now_ns;
     watcher->ping = docker_get(&watcher->docker, "/_ping",
                                (struct fetch_plan){.done = on_ping, .arg = watcher});
-    if (watcher->ping == NULL)
+    if (watcher->ping == nullptr)
         pass_ping(watcher, "out of memory");
 }
 
@@ -130,13 +130,13 @@ void watch_cancel(struct subscriber *subscriber)
     struct watcher *watcher = subscriber->watcher;
 
     subscriber->is_waiting = false;
-    for (const struct subscriber *each = watcher->subscribers; each != NULL; each = each->next)
+    for (const struct subscriber *each = watcher->subscribers; each != nullptr; each = each->next)
         if (each->is_waiting)
             return;
-    if (watcher->ping != NULL)
+    if (watcher->ping != nullptr)
         watcher->pinged_ns = 0;
     fetch_stop(watcher->ping);
-    watcher->ping = NULL;
+    watcher->ping = nullptr;
 }
 
 bool watch_join(struct watchers *watchers, const char *endpoint, struct subscriber *subscriber)
@@ -144,11 +144,11 @@ bool watch_join(struct watchers *watchers, const char *endpoint, struct subscrib
     const size_t size = strlen(endpoint) + 1;
     struct watcher *watcher = watchers->first;
 
-    while (watcher != NULL && strcmp(watcher->endpoint, endpoint) != 0)
+    while (watcher != nullptr && strcmp(watcher->endpoint, endpoint) != 0)
         watcher = watcher->next;
-    if (watcher == NULL) {
+    if (watcher == nullptr) {
         watcher = calloc(1, sizeof(*watcher) + size);
-        if (watcher == NULL)
+        if (watcher == nullptr)
             return false;
         memcpy(watcher->endpoint, endpoint, size);
         watcher->docker =
@@ -173,7 +173,7 @@ void watch_leave(struct subscriber *subscriber)
         at = &(*at)->next;
     *at = subscriber->next;
     watch_cancel(subscriber);
-    if (watcher->subscribers != NULL)
+    if (watcher->subscribers != nullptr)
         return;
     while (*place != watcher)
         place = &(*place)->next;

@@ -20,18 +20,18 @@ struct watcher {
     struct watcher *next;
     struct subscriber *subscribers;
     struct docker docker;
-    struct fetch *stream; /* /events, or NULL */
+    struct fetch *stream; /* /events, or nullptr */
     bool is_refused;      /* Docker has rejected the request for /events */
-    struct fetch *ping;   /* NULL unless in progress */
+    struct fetch *ping;   /* nullptr unless in progress */
     uint64_t pinged_ns;   /* when the last ping was sent; 0 if it has failed */
     uint64_t deleted_ns;  /* since when the socket is known to be deleted, or 0 */
     char endpoint[];
 };
 
 struct subscriber {
-    /* `error` is NULL if Docker has replied. A subscription has then been requested. */
+    /* `error` is nullptr if Docker has replied. A subscription has then been requested. */
     void (*on_ping)(void *arg, const char *error);
-    /* A NULL event means that the stream has ended. Must not start or stop a request. */
+    /* A nullptr event means that the stream has ended. Must not start or stop a request. */
     void (*on_event)(void *arg, const json_t *event);
     void *arg;
     struct watcher *watcher;

@@ -21,7 +21,7 @@ struct ending *endings_find(struct endings *endings, uint32_t service)
     for (unsigned i = 0; i < endings->count; i++)
         if (endings->services[i].labels.id == service)
             return &endings->services[i];
-    return NULL;
+    return nullptr;
 }
 
 static struct ending *make_room(struct endings *endings)
@@ -51,7 +51,7 @@ void endings_note_exit(struct endings *endings, const struct container_exit *exi
     struct ending *ending = endings_find(endings, exit->labels->id);
     const uint64_t run_ns = exit->now_ns - exit->started_ns;
 
-    if (ending == NULL) {
+    if (ending == nullptr) {
         ending = make_room(endings);
         *ending = (struct ending){.first_ns = exit->now_ns};
     }
@@ -74,7 +74,7 @@ void endings_note_running(struct endings *endings, uint32_t service, uint64_t st
 {
     struct ending *ending = endings_find(endings, service);
 
-    if (ending == NULL || started_ns < ending->last_ns)
+    if (ending == nullptr || started_ns < ending->last_ns)
         return;
     ending->missed_until_ns = 0;
     if (ending->labels.is_of_swarm && ending_is_loop(ending) &&
@@ -89,14 +89,14 @@ void endings_note_healthy(struct endings *endings, uint32_t service)
 {
     const struct ending *ending = endings_find(endings, service);
 
-    if (ending != NULL && ending->never_passed)
+    if (ending != nullptr && ending->never_passed)
         endings_forget(endings, service);
 }
 
 void endings_note_removal(struct endings *endings, const char *container)
 {
     for (unsigned i = 0; i < endings->count; i++)
-        if (container == NULL || strcmp(endings->services[i].container, container) == 0)
+        if (container == nullptr || strcmp(endings->services[i].container, container) == 0)
             endings->services[i].missed_until_ns = 0;
 }
 
@@ -104,7 +104,7 @@ void endings_forget(struct endings *endings, uint32_t service)
 {
     struct ending *ending = endings_find(endings, service);
 
-    if (ending != NULL)
+    if (ending != nullptr)
         *ending = endings->services[--endings->count];
 }
 

@@ -39,7 +39,7 @@ struct container_exit {
     uint64_t now_ns;
 };
 
-/* Returns the entry of the service with this id, or NULL. */
+/* Returns the entry of the service with this id, or nullptr. */
 struct ending *endings_find(struct endings *endings, uint32_t service);
 
 /* Notes an exit without a stop signal. */
@@ -49,7 +49,7 @@ void endings_note_running(struct endings *endings, uint32_t service, uint64_t st
                           uint64_t now_ns);
 /* Notes that the health check of such a container has passed for the first time. */
 void endings_note_healthy(struct endings *endings, uint32_t service);
-/* Notes that a container has been removed. NULL stands for any, after events have been lost. */
+/* Notes that a container has been removed. nullptr stands for any, after events have been lost. */
 void endings_note_removal(struct endings *endings, const char *container);
 /* Forgets a service, because it has been stopped on purpose. */
 void endings_forget(struct endings *endings, uint32_t service);

@@ -35,7 +35,7 @@ static unsigned count_mistakes(const struct ipc_mistakes *mistakes, const char *
 static void replace_mistake(struct ipc_mistakes *mistakes, const struct ipc_mistake *mistake)
 {
     unsigned most = count_mistakes(mistakes, mistake->service) + 1;
-    struct ipc_mistake *slot = NULL;
+    struct ipc_mistake *slot = nullptr;
 
     for (unsigned i = mistakes->count; i-- > 0;) {
         const unsigned count = count_mistakes(mistakes, mistakes->mistakes[i].service);
@@ -45,7 +45,7 @@ static void replace_mistake(struct ipc_mistakes *mistakes, const struct ipc_mist
             slot = &mistakes->mistakes[i];
         }
     }
-    if (slot != NULL)
+    if (slot != nullptr)
         *slot = *mistake;
 }
 
@@ -97,14 +97,14 @@ static bool is_ours(const char *key)
 /* Returns the label that one of our keys is, or was probably meant to be. */
 static const char *meant_label(const char *key)
 {
-    if (strcasestr(key, "port") != NULL || resembles(key, "vipgossipports"))
+    if (strcasestr(key, "port") != nullptr || resembles(key, "vipgossipports"))
         return LABEL_PORTS;
-    return strcasestr(key, "eg") != NULL ? LABEL_EGRESS : LABEL_ADDRESS;
+    return strcasestr(key, "eg") != nullptr ? LABEL_EGRESS : LABEL_ADDRESS;
 }
 
 bool labels_are_ours(json_t *labels)
 {
-    for (void *at = json_object_iter(labels); at != NULL; at = json_object_iter_next(labels, at))
+    for (void *at = json_object_iter(labels); at != nullptr; at = json_object_iter_next(labels, at))
         if (is_ours(json_object_iter_key(at)))
             return true;
     return false;
@@ -146,7 +146,7 @@ static void find_service_name(const json_t *entry, const json_t *inherited, stru
     for (size_t i = 0; name[0] == '\0' && i < json_array_size(names); i++) {
         const char *text = json_string_value(json_array_get(names, i));
 
-        if (text != NULL && text[0] != '\0' && strchr(text + 1, '/') == NULL)
+        if (text != nullptr && text[0] != '\0' && strchr(text + 1, '/') == nullptr)
             name = text[0] == '/' ? text + 1 : text;
     }
     if (name[0] == '\0')
@@ -163,12 +163,12 @@ static bool next_item(const char **list, char ret[static IPC_SUBJECT_MAX])
     const char *at = *list + strspn(*list, SEPARATORS);
     size_t length = 0;
 
-    while (*at != '\0' && strchr(SEPARATORS, *at) == NULL) {
+    while (*at != '\0' && strchr(SEPARATORS, *at) == nullptr) {
         const char *next = at + 1 + strspn(at + 1, BLANKS);
 
         if (length < IPC_SUBJECT_MAX - 1)
             ret[length++] = *at;
-        at = strchr(ITEM_JOINERS, *at) != NULL || strspn(next, ITEM_JOINERS) > 0 ? next : at + 1;
+        at = strchr(ITEM_JOINERS, *at) != nullptr || strspn(next, ITEM_JOINERS) > 0 ? next : at + 1;
     }
     ret[length] = '\0';
     if (length == IPC_SUBJECT_MAX - 1)
@@ -191,7 +191,7 @@ static bool parse_address(char *item, struct conf_address *ret)
 {
     char *slash = strchr(item, '/');
 
-    if (slash != NULL) {
+    if (slash != nullptr) {
         const char *prefix = slash + 1;
 
         if (parse_number(&prefix, 128) == 0 || *prefix != '\0')
@@ -296,11 +296,11 @@ static void read_egress(const json_t *labels, const char *value, struct labels *
 {
     if (!parse_boolean(value, &ret->wants_egress))
         labels_add_mistake(mistakes, IPC_MISTAKE_BAD_EGRESS, ret->service, value);
-    if (!ret->wants_egress || json_object_get(labels, LABEL_PORTS) != NULL)
+    if (!ret->wants_egress || json_object_get(labels, LABEL_PORTS) != nullptr)
         return;
     if (ret->address_count > 0)
         labels_add_mistake(mistakes, IPC_MISTAKE_EGRESS_ALONE, ret->service, LABEL_PORTS);
-    else if (json_object_get(labels, LABEL_ADDRESS) == NULL)
+    else if (json_object_get(labels, LABEL_ADDRESS) == nullptr)
         labels_add_mistake(mistakes, IPC_MISTAKE_EGRESS_ALONE, ret->service, LABEL_ADDRESS);
 }
 
@@ -308,8 +308,8 @@ void labels_read(const json_t *entry, const json_t *inherited, struct labels *re
                  struct ipc_mistakes *mistakes)
 {
     json_t *labels = json_object_get(entry, "Labels");
-    const char *addresses = NULL;
-    const char *ports = NULL;
+    const char *addresses = nullptr;
+    const char *ports = nullptr;
     const char *egress = "no";
     char item[IPC_SUBJECT_MAX];
     bool has_typo = false;
@@ -317,18 +317,19 @@ void labels_read(const json_t *entry, const json_t *inherited, struct labels *re
 
     memset(ret, 0, sizeof(*ret));
     find_service_name(entry, inherited, ret);
-    for (void *at = json_object_iter(labels); at != NULL; at = json_object_iter_next(labels, at)) {
+    for (void *at = json_object_iter(labels); at != nullptr;
+         at = json_object_iter_next(labels, at)) {
         const char *key = json_object_iter_key(at);
         const char **value = strcmp(key, LABEL_ADDRESS) == 0  ? &addresses
                              : strcmp(key, LABEL_PORTS) == 0  ? &ports
                              : strcmp(key, LABEL_EGRESS) == 0 ? &egress
-                                                              : NULL;
+                                                              : nullptr;
 
         if (json_equal(json_object_iter_value(at), json_object_get(inherited, key))) {
-            if (value != NULL)
+            if (value != nullptr)
                 labels_add_mistake(mistakes, IPC_MISTAKE_INHERITED, ret->service, key);
             wants_ports = wants_ports || value == &ports;
-        } else if (value != NULL) {
+        } else if (value != nullptr) {
             *value = docker_string(labels, key);
         } else if (is_ours(key)) {
             labels_add_mistake(mistakes, IPC_MISTAKE_MISSPELT, ret->service, key);
@@ -336,19 +337,19 @@ void labels_read(const json_t *entry, const json_t *inherited, struct labels *re
             wants_ports = wants_ports || strcmp(meant_label(key), LABEL_PORTS) == 0;
         }
     }
-    if (addresses == NULL && ports != NULL && !has_typo)
+    if (addresses == nullptr && ports != nullptr && !has_typo)
         labels_add_mistake(mistakes, IPC_MISTAKE_NO_ADDRESS, ret->service, "");
-    if (addresses != NULL && !parse_addresses(addresses, ret)) {
+    if (addresses != nullptr && !parse_addresses(addresses, ret)) {
         labels_add_mistake(mistakes, IPC_MISTAKE_BAD_ADDRESS, ret->service, addresses);
         ret->address_count = 0;
     }
-    const unsigned kind = ports != NULL ? parse_ports(ports, ret, item) : 0;
+    const unsigned kind = ports != nullptr ? parse_ports(ports, ret, item) : 0;
 
     if (kind != 0) {
         labels_add_mistake(mistakes, (enum ipc_mistake_kind)kind, ret->service, item);
         ret->address_count = 0;
     }
-    if (ports == NULL && wants_ports)
+    if (ports == nullptr && wants_ports)
         ret->address_count = 0; /* it would expose all ports of the host */
     read_egress(labels, egress, ret, mistakes);
 }
@@ -362,7 +363,7 @@ void labels_read_service(const json_t *service, struct labels *ret)
 
     memset(ret, 0, sizeof(*ret));
     ipc_text_set(ret->service, sizeof(ret->service), docker_string(spec, "Name"));
-    if ((json_integer_value(replicas) <= 0 && json_object_get(mode, "Global") == NULL) ||
+    if ((json_integer_value(replicas) <= 0 && json_object_get(mode, "Global") == nullptr) ||
         ret->service[0] == '\0' ||
         !parse_addresses(docker_string(json_object_get(task, "Labels"), LABEL_ADDRESS), ret))
         ret->address_count = 0;
@@ -376,12 +377,12 @@ void labels_check_services(const json_t *services, struct ipc_mistakes *mistakes
         const json_t *visible = json_object_get(json_object_get(task, "ContainerSpec"), "Labels");
         json_t *labels = json_object_get(spec, "Labels");
 
-        for (void *at = json_object_iter(labels); at != NULL;
+        for (void *at = json_object_iter(labels); at != nullptr;
              at = json_object_iter_next(labels, at)) {
             const char *key = json_object_iter_key(at);
             const char *meant = meant_label(key);
 
-            if (is_ours(key) && json_object_get(visible, meant) == NULL)
+            if (is_ours(key) && json_object_get(visible, meant) == nullptr)
                 labels_add_mistake(mistakes, IPC_MISTAKE_DEPLOY_LABELS, docker_string(spec, "Name"),
                                    key);
         }

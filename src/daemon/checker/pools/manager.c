@@ -37,7 +37,7 @@ static void request_tasks(struct manager *manager)
 {
     char path[sizeof(TASKS_PATH) + CONF_NAME_MAX];
 
-    manager->request = NULL;
+    manager->request = nullptr;
     if (manager->unexplained == 0)
         return;
     (void)snprintf(path, sizeof(path), TASKS_PATH,
@@ -79,7 +79,7 @@ void manager_refresh(struct manager *manager, uint64_t now_ns)
     const uint64_t every_ns = is_unsettled ? AWAITING_EVERY_NS : SERVICES_EVERY_NS;
     const bool is_old = manager->asked_ns == 0 || now_ns - manager->asked_ns > every_ns;
 
-    if (!is_old && (!manager->view->has_service_event || manager->request != NULL))
+    if (!is_old && (!manager->view->has_service_event || manager->request != nullptr))
         return;
     manager_stop(manager);
     manager->was_changed = manager->view->has_service_event;
@@ -91,7 +91,7 @@ void manager_refresh(struct manager *manager, uint64_t now_ns)
 void manager_stop(struct manager *manager)
 {
     fetch_stop(manager->request);
-    manager->request = NULL;
+    manager->request = nullptr;
     manager->unexplained = 0;
     manager->asked_ns = 0;
 }

@@ -17,7 +17,7 @@ struct manager {
     void (*changed)(void *arg);
     void *arg;
 
-    struct fetch *request; /* for /services or /tasks, or NULL */
+    struct fetch *request; /* for /services or /tasks, or nullptr */
     uint64_t asked_ns;     /* when /services was last requested; 0 makes that due */
     bool was_changed;      /* an event caused that request, so the tasks may not have existed yet */
     uint32_t unexplained; /* one bit per VIP whose tasks are yet to be listed; the lowest is next */

@@ -30,7 +30,7 @@ void outages_note_services(struct outage *outages, const struct conf *conf, uint
             if (vip == VIPS_MAX)
                 continue;
             memcpy(outages[vip].expected, labels.service, sizeof(labels.service));
-            outages[vip].is_global = json_object_get(mode, "Global") != NULL;
+            outages[vip].is_global = json_object_get(mode, "Global") != nullptr;
         }
     }
 }

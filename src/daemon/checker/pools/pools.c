@@ -46,7 +46,7 @@ static void update_soon(void *arg)
     unsigned count = 0;
 
     for (unsigned i = 0; i < CONF_POOLS_MAX; i++)
-        count += pools->sources[i].view != NULL ? pools->sources[i].view->containers.count : 0;
+        count += pools->sources[i].view != nullptr ? pools->sources[i].view->containers.count : 0;
     update_within(pools, count / CONTAINERS_PER_MS);
 }
 
@@ -175,7 +175,7 @@ static void update_source(struct source *source)
     if (source->listed_ns == 0 && !source->is_lost)
         return;
     source->container_mistakes.count = 0;
-    if (source->is_lost || source->overdue != NULL)
+    if (source->is_lost || source->overdue != nullptr)
         labels_add_mistake(&source->container_mistakes, IPC_MISTAKE_DOCKER, "", source->why_lost);
     if (survey.now_ns < pools->first_report_ns)
         survey.next_ns = pools->first_report_ns;
@@ -196,7 +196,7 @@ static void update_source(struct source *source)
 static void update_all(struct pools *pools)
 {
     for (unsigned i = 0; i < CONF_POOLS_MAX; i++) {
-        if (pools->sources[i].view == NULL)
+        if (pools->sources[i].view == nullptr)
             continue;
         update_source(&pools->sources[i]);
         view_look_up(pools->sources[i].view);
@@ -211,12 +211,12 @@ static void on_update(uv_timer_t *timer)
     update_all(timer->data);
 }
 
-/* Returns why nothing can be said about the containers any longer, or NULL. */
+/* Returns why nothing can be said about the containers any longer, or nullptr. */
 static const char *why_lost(const struct source *source, uint64_t now_ns)
 {
     const struct view *view = source->view;
     const struct watcher *watcher = view->subscriber.watcher;
-    const bool has_exited = watcher->stream == NULL && !watcher->is_refused;
+    const bool has_exited = watcher->stream == nullptr && !watcher->is_refused;
     const uint64_t doubt_ns = now_ns - source->uncertain_ns;
 
     if (view->subscriber.is_waiting &&
@@ -226,7 +226,7 @@ static const char *why_lost(const struct source *source, uint64_t now_ns)
         return view->error;
     if (!view->is_listed && doubt_ns > LIST_GRACE_NS)
         return "Docker replies to /_ping, but does not list the containers";
-    return NULL;
+    return nullptr;
 }
 
 /* Decides whether the view can be trusted. Returns true if the reports may have to change. */
@@ -247,12 +247,12 @@ static bool update_trust(struct source *source, uint64_t now_ns)
     source->uncertain_ns = source->uncertain_ns != 0 ? source->uncertain_ns : now_ns;
     const char *why = why_lost(source, now_ns);
 
-    if (why != NULL) {
+    if (why != nullptr) {
         ipc_text_set(source->why_lost, sizeof(source->why_lost), why);
         source->is_lost = true;
         source->manager.asked_ns = 0;
     }
-    return why != NULL;
+    return why != nullptr;
 }
 
 static void on_change(void *arg, enum view_cause cause)
@@ -273,8 +273,8 @@ static bool find_overdue(struct source *source, uint64_t now_ns)
 {
     const char *before = source->overdue;
 
-    source->overdue = source->is_lost ? NULL : view_overdue_request(source->view, now_ns);
-    if (source->overdue != NULL)
+    source->overdue = source->is_lost ? nullptr : view_overdue_request(source->view, now_ns);
+    if (source->overdue != nullptr)
         (void)snprintf(source->why_lost, sizeof(source->why_lost),
                        "Docker replies to /_ping, but not to %s", source->overdue);
     return source->overdue != before;
@@ -303,7 +303,7 @@ static void on_tick(uv_timer_t *timer)
     struct pools *pools = timer->data;
 
     for (unsigned i = 0; i < CONF_POOLS_MAX; i++)
-        if (pools->sources[i].view != NULL)
+        if (pools->sources[i].view != nullptr)
             refresh_source(&pools->sources[i], uv_hrtime());
     send_mistakes(pools, true);
 }
@@ -318,21 +318,22 @@ static void close_source(struct source *source)
 static struct source *find_source(struct pools *pools, const char *endpoint)
 {
     for (struct source *each = pools->sources; each < pools->sources + CONF_POOLS_MAX; each++)
-        if (each->view != NULL && strcmp(each->view->subscriber.watcher->endpoint, endpoint) == 0)
+        if (each->view != nullptr &&
+            strcmp(each->view->subscriber.watcher->endpoint, endpoint) == 0)
             return each;
-    return NULL;
+    return nullptr;
 }
 
-/* Returns NULL if out of memory. There is a slot for every pool. */
+/* Returns nullptr if out of memory. There is a slot for every pool. */
 static struct source *open_source(struct pools *pools, const char *endpoint)
 {
     struct source *source = pools->sources;
 
-    while (source->view != NULL)
+    while (source->view != nullptr)
         source++;
     source->view = view_new(pools->watchers, endpoint, "");
-    if (source->view == NULL)
-        return NULL;
+    if (source->view == nullptr)
+        return nullptr;
     source->pools = pools;
     source->view->changed = on_change;
     source->view->arg = source;
@@ -349,9 +350,9 @@ static uint32_t assign_sources(struct pools *pools, uint32_t vips, bool may_open
         const char *endpoint = conf_word(conf, &conf_vip_pool(conf, &conf->vips[vip])->socket, 0);
         struct source *source = find_source(pools, endpoint);
 
-        if (source == NULL && may_open)
+        if (source == nullptr && may_open)
             source = open_source(pools, endpoint);
-        if (source != NULL) {
+        if (source != nullptr) {
             source->vips |= 1U << vip;
             vips &= ~(1U << vip);
         }
@@ -448,6 +449,6 @@ void pools_close(struct pools *pools)
         close_source(&pools->sources[i]);
     probes_end_unused(&pools->probes); /* none has been asked for since the last update */
     ports_link_close(&pools->link);
-    uv_close((uv_handle_t *)&pools->tick, NULL);
-    uv_close((uv_handle_t *)&pools->update, NULL);
+    uv_close((uv_handle_t *)&pools->tick, nullptr);
+    uv_close((uv_handle_t *)&pools->update, nullptr);
 }

@@ -11,13 +11,13 @@
 /* A Docker socket, which serves one or more pools. */
 struct source {
     struct pools *pools;
-    struct view *view; /* NULL if the slot is unused */
+    struct view *view; /* nullptr if the slot is unused */
     uint32_t vips;
     uint64_t waiting_ns;   /* when the last wait for a ping began */
     uint64_t uncertain_ns; /* since when the view has not been known to be current, or 0 */
     uint64_t listed_ns;    /* time of the first list, or 0 */
     bool is_lost;          /* the doubt has lasted too long, so the tenants are stale or gone */
-    const char *overdue;   /* a request that hangs, although Docker replies to pings, or NULL */
+    const char *overdue;   /* a request that hangs, although Docker replies to pings, or nullptr */
     char why_lost[IPC_SUBJECT_MAX];
     struct manager manager;
     struct ipc_mistakes container_mistakes;

@@ -48,13 +48,13 @@ static unsigned count_rules(const struct ipc_mapping *mapping)
 /* Gives the smallest mapping that was too large another try, once the room is free. */
 static void retry_too_large(struct ports_link *link)
 {
-    struct ports_entry *best = NULL;
+    struct ports_entry *best = nullptr;
 
     for (struct ports_entry *each = link->entries; each < link->entries + VIPS_MAX; each++)
         if (each->result.is_too_large != 0 &&
-            (best == NULL || count_rules(&each->wanted) < count_rules(&best->wanted)))
+            (best == nullptr || count_rules(&each->wanted) < count_rules(&best->wanted)))
             best = each;
-    if (best == NULL)
+    if (best == nullptr)
         return;
     best->result.is_too_large = 0;
     (void)uv_timer_start(&link->retry, on_retry, RETRY_FIRST_MS, 0);
@@ -117,7 +117,7 @@ int ports_link_open(struct ports_link *link, uv_loop_t *loop, int fd)
 void ports_link_close(struct ports_link *link)
 {
     channel_close(&link->channel);
-    uv_close((uv_handle_t *)&link->retry, NULL);
+    uv_close((uv_handle_t *)&link->retry, nullptr);
 }
 
 static bool has_same_ports(const struct ipc_mapping *a, const struct ipc_mapping *b)

@@ -67,9 +67,9 @@ static void note_unpublished(const struct survey *survey, struct container *cont
     const char *obstacle = networks_unsupported_kind(container);
 
     container->wanted_facts |= 1U << CONTAINER_NETWORKS;
-    if (obstacle != NULL)
+    if (obstacle != nullptr)
         add_mistake(survey, container, IPC_MISTAKE_NETWORK, obstacle);
-    if (obstacle != NULL || container->facts[CONTAINER_NETWORKS] == NULL)
+    if (obstacle != nullptr || container->facts[CONTAINER_NETWORKS] == nullptr)
         return;
     for (unsigned i = 0; i < container->labels.port_count; i++) {
         const struct ipc_port *port = &container->labels.ports[i];
@@ -91,7 +91,7 @@ static bool knows_networks(const struct container *container)
     const unsigned needed = container->wanted_facts & networks_needed_facts(container);
 
     for (unsigned fact = CONTAINER_GATEWAY; fact <= CONTAINER_NETWORKS; fact++)
-        if ((needed >> fact & 1) != 0 && container->facts[fact] == NULL)
+        if ((needed >> fact & 1) != 0 && container->facts[fact] == nullptr)
             return false;
     return true;
 }
@@ -101,7 +101,7 @@ static bool can_map(const struct survey *survey, struct container *container,
                     const struct conf_address *address)
 {
     struct conf_address own = {.family = 0};
-    const bool has_own = networks_address(container, address->family, &own) != NULL;
+    const bool has_own = networks_address(container, address->family, &own) != nullptr;
     const char *bypass = networks_bypass_driver(container, address);
 
     if (!publishes_all_ports(container)) {
@@ -116,7 +116,7 @@ static bool can_map(const struct survey *survey, struct container *container,
         add_mistake(survey, container, IPC_MISTAKE_NETWORK, "");
     if (has_own && own.family != address->family && !survey->is_podman)
         add_mistake(survey, container, IPC_MISTAKE_PROXIED, CONF_ADDRESS_STRING(address));
-    if (has_own && bypass != NULL)
+    if (has_own && bypass != nullptr)
         add_mistake(survey, container, IPC_MISTAKE_BYPASS, bypass);
     return has_own;
 }
@@ -135,14 +135,14 @@ static void check_unmapped(const struct survey *survey, struct container *contai
         return;
     if (json_object_size(container_networks(container)) > 1) {
         container->wanted_facts |= 1U << CONTAINER_NETWORKS; /* one may be the routing mesh */
-        if (container->facts[CONTAINER_NETWORKS] == NULL)
+        if (container->facts[CONTAINER_NETWORKS] == nullptr)
             return;
     }
     count = count > 0 ? count : networks_list_ports(container, true, ports);
     for (unsigned i = 0; i < count && strlen(text) + sizeof(",65535/udp") < sizeof(text); i++)
         buffer_append(text, sizeof(text), "%s%hu%s", buffer_separator(text, ","), ports[i].port,
                       ports[i].protocol == IPPROTO_UDP ? "/udp" : "");
-    if (container->facts[CONTAINER_DETAILS] != NULL)
+    if (container->facts[CONTAINER_DETAILS] != nullptr)
         add_mistake(survey, container, IPC_MISTAKE_NO_PORTS, text);
 }
 
@@ -154,7 +154,8 @@ static void find_vips(struct survey *survey, struct container *container)
     const struct labels *labels = &container->labels;
     struct ipc_mistakes unused = {.count = 0};
     const bool is_stopping = container->state == CONTAINER_STOPPING;
-    const bool is_gone = container->facts[CONTAINER_ENTRY] == NULL || networks_are_gone(container);
+    const bool is_gone =
+        container->facts[CONTAINER_ENTRY] == nullptr || networks_are_gone(container);
 
     container->has_served = container->has_served && !is_gone;
     /* Lingering would make each round of a loop of unhealthy tasks look like a recovery. */
@@ -162,10 +163,10 @@ static void find_vips(struct survey *survey, struct container *container)
         container->has_served = false;
         container->has_crashed = true;
     }
-    if (container->facts[CONTAINER_ENTRY] == NULL ||
+    if (container->facts[CONTAINER_ENTRY] == nullptr ||
         (is_stopping && !container->has_served && !container->has_crashed))
         return;
-    if (image == NULL) {
+    if (image == nullptr) {
         survey->pending |= survey->vips;
         return;
     }
@@ -217,7 +218,7 @@ static struct service_ports list_ports(const struct container *container)
         is_mapped ? labels->port_count : networks_list_ports(container, false, published);
     struct service_ports ret = {.has_untested = !is_mapped && networks_has_mesh(container)};
 
-    if (networks_address(container, family, &ret.tcp.address) == NULL)
+    if (networks_address(container, family, &ret.tcp.address) == nullptr)
         return ret;
     for (unsigned i = 0; i < count; i++)
         if (ports[i].protocol == IPPROTO_TCP)
@@ -274,7 +275,8 @@ static void note_closed_port(const struct survey *survey, const struct container
 static bool awaits_facts(struct survey *survey, const struct container *container)
 {
     return !knows_networks(container) ||
-           (container->state == CONTAINER_RUNNING && container->facts[CONTAINER_DETAILS] == NULL &&
+           (container->state == CONTAINER_RUNNING &&
+            container->facts[CONTAINER_DETAILS] == nullptr &&
             !survey_has_reached(survey, container->seen_ns + DETAILS_WAIT_NS));
 }
 
@@ -369,7 +371,7 @@ static void survey_running(struct survey *survey, struct container *container)
     endings_note_running(endings, container->labels.id, container->started_ns, survey->now_ns);
     const struct ending *ending = endings_find(endings, container->labels.id);
     const bool is_suspect =
-        ending != NULL &&
+        ending != nullptr &&
         !survey_has_reached(survey, ending_outlasted_at(ending, container->started_ns));
     const bool is_looping = is_suspect && ending_is_loop(ending);
     struct service_ports ports = list_ports(container);
@@ -402,7 +404,7 @@ static void survey_restarting(const struct survey *survey, const struct containe
                                         .started_ns = survey->now_ns,
                                         .now_ns = survey->now_ns};
 
-    if (ending != NULL)
+    if (ending != nullptr)
         ending->has_failed = true;
     else
         endings_note_exit(endings, &exit);
@@ -438,7 +440,7 @@ void survey_run(struct survey *survey)
 {
     struct endings *endings = &survey->containers->endings;
 
-    for (struct container *each = survey->containers->first; each != NULL; each = each->next) {
+    for (struct container *each = survey->containers->first; each != nullptr; each = each->next) {
         each->wanted_facts = 1U << CONTAINER_IMAGE;
         each->vips = 0;
         each->grade = TENANT_DOWN;

@@ -9,9 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#define EACH_CONTAINER(each, survey, vip)                                         \
-    for (struct container * (each) = (survey)->containers->first; (each) != NULL; \
-         (each) = (each)->next)                                                   \
+#define EACH_CONTAINER(each, survey, vip)                                            \
+    for (struct container * (each) = (survey)->containers->first; (each) != nullptr; \
+         (each) = (each)->next)                                                      \
         if (((each)->vips >> (vip) & 1) != 0)
 
 static uint32_t created_s(const struct container *container)
@@ -22,10 +22,10 @@ static uint32_t created_s(const struct container *container)
     return seconds < 1 ? 1 : seconds > UINT32_MAX ? UINT32_MAX : (uint32_t)seconds;
 }
 
-/* Returns true if `a` is older than `b`, or `b` is NULL. The order is total. */
+/* Returns true if `a` is older than `b`, or `b` is nullptr. The order is total. */
 static bool is_older(const struct container *a, const struct container *b)
 {
-    if (b == NULL)
+    if (b == nullptr)
         return true;
     if (created_s(a) != created_s(b))
         return created_s(a) < created_s(b);
@@ -127,13 +127,13 @@ static struct ipc_tenant *append_tenant(struct ipc_tenants *report, const struct
 static bool add_tenant(const struct survey *survey, unsigned vip, uint32_t id,
                        struct ipc_tenants *report)
 {
-    const struct container *oldest = NULL;
+    const struct container *oldest = nullptr;
 
     EACH_CONTAINER (each, survey, vip)
         if (!is_finishing(each) && (id == 0 || each->labels.id == id) &&
             !is_listed(report, each->labels.id) && is_older(each, oldest))
             oldest = each;
-    if (oldest == NULL || report->count == TENANTS_MAX)
+    if (oldest == nullptr || report->count == TENANTS_MAX)
         return false;
     struct ipc_tenant *tenant = append_tenant(report, &oldest->labels);
 
@@ -165,28 +165,28 @@ static void add_missed_tenant(const struct survey *survey, unsigned vip, struct 
 }
 
 /* Returns the container whose label sets the ports: the oldest of the tenant's best ones, and
- * preferably one that already serves. Returns NULL if the tenant is down. */
+ * preferably one that already serves. Returns nullptr if the tenant is down. */
 static const struct container *find_port_source(const struct survey *survey, unsigned vip,
                                                 const struct ipc_tenant *tenant)
 {
-    const struct container *lead = NULL;
+    const struct container *lead = nullptr;
 
     EACH_CONTAINER (each, survey, vip)
         if (each->labels.id == tenant->id && tenant->health != TENANT_DOWN &&
             is_among_best(survey, vip, each, tenant) &&
-            (lead != NULL && each->has_served != lead->has_served ? each->has_served
-                                                                  : is_older(each, lead)))
+            (lead != nullptr && each->has_served != lead->has_served ? each->has_served
+                                                                     : is_older(each, lead)))
             lead = each;
     return lead;
 }
 
-/* Returns a container that is down but may have open connections, or NULL. */
+/* Returns a container that is down but may have open connections, or nullptr. */
 static const struct container *find_stopping(const struct survey *survey, unsigned vip)
 {
     EACH_CONTAINER (each, survey, vip)
         if (each->has_served)
             return each;
-    return NULL;
+    return nullptr;
 }
 
 static uint64_t run_id(const struct container *container, const char *endpoint)
@@ -211,7 +211,7 @@ static void add_replica(const struct survey *survey, struct ipc_mapping *mapping
         return;
     const char *endpoint = networks_address(container, family, &replica->address);
 
-    if (endpoint == NULL)
+    if (endpoint == nullptr)
         return;
     mapping->replica_count++;
     replica->id = run_id(container, endpoint);
@@ -304,7 +304,7 @@ static void add_senders(const struct survey *survey, unsigned vip, bool have_ser
 {
     struct ipc_mapping *mapping = &ret->mapping;
 
-    for (struct container *each = survey->containers->first; each != NULL; each = each->next) {
+    for (struct container *each = survey->containers->first; each != nullptr; each = each->next) {
         struct ipc_sender sender = {.state = IPC_SENDER_RUNNING};
 
         if (each->labels.id != mapping->service || each->has_served != have_served ||
@@ -312,7 +312,7 @@ static void add_senders(const struct survey *survey, unsigned vip, bool have_ser
             continue;
         const char *endpoint = networks_address(each, mapping->address.family, &sender.address);
 
-        if (endpoint == NULL || !can_send(survey, vip, &each->labels, sender.address.family))
+        if (endpoint == nullptr || !can_send(survey, vip, &each->labels, sender.address.family))
             continue;
         sender.id = run_id(each, endpoint);
         if (is_replaced(survey, vip, each, &ret->report.tenants[0]))
@@ -338,13 +338,13 @@ void tenants_derive(const struct survey *survey, unsigned vip, uint32_t chosen, 
     add_missed_tenant(survey, vip, &ret->report);
     const struct container *lead = find_port_source(survey, vip, first);
 
-    if (lead != NULL) {
+    if (lead != nullptr) {
         first->is_ready = 1;
         set_ports(first, &lead->labels);
     } else {
         lead = find_stopping(survey, vip);
     }
-    if (lead != NULL)
+    if (lead != nullptr)
         build_mapping(survey, vip, lead, ret);
     if (ret->mapping.kind == IPC_MAPPING_PORTS) {
         add_senders(survey, vip, true, ret);
@@ -352,7 +352,7 @@ void tenants_derive(const struct survey *survey, unsigned vip, uint32_t chosen, 
     }
     if (ret->mapping.sender_count > 0 && first->id == ret->mapping.service)
         first->egress =
-            lead != NULL && lead->labels.wants_egress ? IPC_EGRESS_READY : IPC_EGRESS_WANTED;
+            lead != nullptr && lead->labels.wants_egress ? IPC_EGRESS_READY : IPC_EGRESS_WANTED;
 }
 
 void tenants_note_refusal(const struct survey *survey, unsigned vip, uint32_t id, bool is_refused)

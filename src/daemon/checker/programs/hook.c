@@ -118,7 +118,7 @@ static void make_environment(const struct hook *hook, const struct ipc_hook_call
     }
     write_addresses(call, environment->addresses, sizeof(environment->addresses));
     environment->list[count] = environment->addresses;
-    environment->list[count + 1] = NULL;
+    environment->list[count + 1] = nullptr;
 }
 
 static json_t *list_addresses(const struct ipc_hook_call *call)
@@ -130,7 +130,7 @@ static json_t *list_addresses(const struct ipc_hook_call *call)
     return list;
 }
 
-/* Returns the event as one line of JSON, which the caller frees, or NULL if out of memory. */
+/* Returns the event as one line of JSON, which the caller frees, or nullptr if out of memory. */
 static char *make_input(const struct hook *hook, const struct ipc_hook_call *call)
 {
     json_t *object =
@@ -140,11 +140,11 @@ static char *make_input(const struct hook *hook, const struct ipc_hook_call *cal
                   call->reason, "node", hook->node, "cluster", hook->conf->cluster, "check",
                   buffer_or_null(call->check), "peer", buffer_or_null(call->peer), "text",
                   describe_event(hook, call).text, "service", buffer_or_null(call->service));
-    char *text = object != NULL ? json_dumps(object, JSON_COMPACT) : NULL;
-    char *line = NULL;
+    char *text = object != nullptr ? json_dumps(object, JSON_COMPACT) : nullptr;
+    char *line = nullptr;
 
-    if (text != NULL && asprintf(&line, "%s\n", text) < 0)
-        line = NULL;
+    if (text != nullptr && asprintf(&line, "%s\n", text) < 0)
+        line = nullptr;
     free(text);
     json_decref(object);
     return line;
@@ -203,7 +203,7 @@ static enum ipc_notify_end classify_notify(const struct hook_notify *notify, enu
 {
     if (end == IPC_HOOK_END_DONE)
         return IPC_NOTIFY_RAN;
-    if (notify->has_started == NULL || !*notify->has_started)
+    if (notify->has_started == nullptr || !*notify->has_started)
         return IPC_NOTIFY_NOT_STARTED;
     return notify->lacks_user ? IPC_NOTIFY_WITHOUT_USER : IPC_NOTIFY_RAN;
 }
@@ -228,7 +228,7 @@ static enum ipc_hook_end classify_exit(const struct hook *hook, int code)
 
 static void end_call(struct hook *hook, enum ipc_hook_end end, const char *line)
 {
-    hook->spawn = NULL;
+    hook->spawn = nullptr;
     hook->is_overdue = false;
     (void)uv_timer_stop(&hook->timer);
     if (hook->notify.result.type != 0)
@@ -326,7 +326,7 @@ static int start_program(struct hook *hook, struct spawn_plan *plan)
 
 static int start_hook(struct hook *hook, const struct ipc_hook_call *call)
 {
-    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {NULL};
+    const char *arguments[CONF_ARGUMENTS_MAX + 1] = {nullptr};
     struct environment environment;
     char *input = make_input(hook, call);
     struct spawn_plan plan = {
@@ -334,7 +334,7 @@ static int start_hook(struct hook *hook, const struct ipc_hook_call *call)
 
     (void)conf_arguments(hook->conf, &hook->conf->hook, arguments);
     make_environment(hook, call, &environment);
-    const int error = input != NULL ? start_program(hook, &plan) : -ENOMEM;
+    const int error = input != nullptr ? start_program(hook, &plan) : -ENOMEM;
 
     free(input);
     return error;
@@ -349,7 +349,7 @@ static const struct conf_notify *find_notify(const struct conf *conf,
         if (strcmp(vip->name, call->vip) == 0 && call->notify.section < vip->notify_count)
             return &conf->notifies[vip->notify_first + call->notify.section];
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Fills in what is known of the result before the script runs. Returns 0 or -errno. */
@@ -366,9 +366,9 @@ static int prepare_notify(struct hook *hook, const struct script_request *reques
                                    .call = call->notify};
     ipc_text_set(notify->result.vip, sizeof(notify->result.vip), call->vip);
     ipc_text_set(notify->result.script, sizeof(notify->result.script), script.name);
-    if (notify->has_started == NULL) {
-        bool *shared =
-            mmap(NULL, sizeof(*shared), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (notify->has_started == nullptr) {
+        bool *shared = mmap(nullptr, sizeof(*shared), PROT_READ | PROT_WRITE,
+                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
         if (shared == MAP_FAILED)
             return -errno;
@@ -400,14 +400,14 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
     }
     plan.has_started = hook->notify.has_started;
     delegate_prepare(&request, &plan);
-    hook->notify.lacks_user = notify->user.count > 0 && plan.request == NULL;
+    hook->notify.lacks_user = notify->user.count > 0 && plan.request == nullptr;
     if (hook->notify.lacks_user)
         log_warning("notify %s runs without privileges, not as %s; %s", hook->program, request.user,
                     hook->is_in_container ? "`user` has no effect in a container"
                                           : "on a systemd host, run '" SCRIPT_ENABLE "'");
     const char **variables = carried_unwrap(environment.list);
     plan.environment = variables;
-    error = variables != NULL ? start_program(hook, &plan) : -ENOMEM;
+    error = variables != nullptr ? start_program(hook, &plan) : -ENOMEM;
     free(variables);
     return error;
 }
@@ -419,7 +419,7 @@ static void call_notify(struct hook *hook, const struct ipc_hook_call *call)
     const struct conf_notify *notify = find_notify(hook->conf, call);
     const enum conf_notify_when state = (enum conf_notify_when)call->notify.state;
 
-    if (notify == NULL || !conf_notify_is_for(notify, state))
+    if (notify == nullptr || !conf_notify_is_for(notify, state))
         return;
     prepare_call(hook, conf_notify_state_name(state), &notify->exec);
     const int error = start_notify(hook, notify, call);
@@ -439,15 +439,15 @@ void hook_open(struct hook *hook)
 void hook_close(struct hook *hook)
 {
     spawn_kill(hook->spawn);
-    hook->spawn = NULL;
-    if (hook->notify.has_started != NULL)
+    hook->spawn = nullptr;
+    if (hook->notify.has_started != nullptr)
         (void)munmap(hook->notify.has_started, sizeof(*hook->notify.has_started));
-    uv_close((uv_handle_t *)&hook->timer, NULL);
+    uv_close((uv_handle_t *)&hook->timer, nullptr);
 }
 
 enum hook_state hook_state(const struct hook *hook)
 {
-    if (hook->spawn != NULL && !hook->is_overdue)
+    if (hook->spawn != nullptr && !hook->is_overdue)
         return HOOK_RUNS;
     return hook->lingering < SPAWN_LINGERING_MAX ? HOOK_IDLE : HOOK_HANGS;
 }

@@ -22,7 +22,7 @@
 #define QUICK_RETRY_MS    250
 #define QUICK_RETRIES_MAX 4
 
-/* systemctl and its options, the units, and NULL. */
+/* systemctl and its options, the units, and nullptr. */
 #define WORDS_MAX (4 + CONF_ARGUMENTS_MAX + 1)
 
 /* One invocation of systemctl. */
@@ -35,7 +35,7 @@ struct job {
     void *arg;
 };
 
-const char *const systemctl_environment[] = {"PATH=" SCRIPT_PATH, "LC_ALL=C", NULL};
+const char *const systemctl_environment[] = {"PATH=" SCRIPT_PATH, "LC_ALL=C", nullptr};
 
 static void send_state(const struct service *service, enum ipc_service_state state,
                        const char *detail, const char *unit)
@@ -76,7 +76,7 @@ static const struct conf_vip *find_vip(const struct conf *conf, const char *name
 {
     const int vip = conf_vip_index(conf, name);
 
-    return vip >= 0 ? &conf->vips[vip] : NULL;
+    return vip >= 0 ? &conf->vips[vip] : nullptr;
 }
 
 static bool is_listed(const struct services *services, uint32_t entry)
@@ -140,7 +140,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 {
     struct service *service = arg;
 
-    service->spawn = NULL;
+    service->spawn = nullptr;
     if (end == SPAWN_EXITED && number == 0) {
         log_info("vip %s: service %s", service->vip, service->wanted ? "started" : "stopped");
         service->failed = false;
@@ -184,7 +184,7 @@ static int run_systemctl(struct services *services, const struct job *job, struc
 static void kill_systemctl(struct service *service)
 {
     spawn_kill(service->spawn);
-    service->spawn = NULL;
+    service->spawn = nullptr;
 }
 
 /* Ends a service whose units other VIPs still need. Those VIPs report any failure from now on. */
@@ -203,7 +203,7 @@ static void start_or_stop(struct service *service)
     struct job job = {.is_start = service->wanted, .conf = conf, .ended = on_ended, .arg = service};
 
     kill_systemctl(service);
-    if (section == NULL)
+    if (section == nullptr)
         return;
     const bool had_failed = service->failed || service->is_down;
     service->history = (struct unit_history){0};
@@ -222,7 +222,7 @@ static void start_or_stop(struct service *service)
             "systemctl not found: `service` needs systemd and does not work in a container");
     else if (error < 0)
         note_failure(service, strerror(-error));
-    else if (service->spawn == NULL)
+    else if (service->spawn == nullptr)
         leave_to_other_vips(service, had_failed);
 }
 
@@ -231,7 +231,7 @@ static void on_retry(uv_timer_t *timer)
     struct services *services = timer->data;
 
     for (unsigned i = 0; i < VIPS_MAX; i++)
-        if (services->all[i].failed && services->all[i].spawn == NULL)
+        if (services->all[i].failed && services->all[i].spawn == nullptr)
             start_or_stop(&services->all[i]);
 }
 
@@ -247,7 +247,7 @@ void services_close(struct services *services)
 {
     for (unsigned i = 0; i < VIPS_MAX; i++)
         kill_systemctl(&services->all[i]);
-    uv_close((uv_handle_t *)&services->retry, NULL);
+    uv_close((uv_handle_t *)&services->retry, nullptr);
 }
 
 bool services_are_done(const struct services *services, bool settled)
@@ -255,7 +255,7 @@ bool services_are_done(const struct services *services, bool settled)
     for (unsigned i = 0; i < VIPS_MAX; i++) {
         const struct service *service = &services->all[i];
 
-        if (service->vip[0] != '\0' && (service->wanted ? !settled : service->spawn != NULL))
+        if (service->vip[0] != '\0' && (service->wanted ? !settled : service->spawn != nullptr))
             return false;
     }
     return true;
@@ -298,11 +298,11 @@ static bool has_unit_to_stop(const struct services *services, const struct conf_
     for (unsigned i = 0; i < VIPS_MAX; i++) {
         const struct service *service = &services->all[i];
         const struct conf_vip *owner =
-            service->vip[0] == '\0' ? NULL : find_vip(conf, service->vip);
+            service->vip[0] == '\0' ? nullptr : find_vip(conf, service->vip);
 
-        if (owner == NULL || service->wanted)
+        if (owner == nullptr || service->wanted)
             continue;
-        if ((service->spawn != NULL || service->may_run) && share_a_unit(conf, owner, section))
+        if ((service->spawn != nullptr || service->may_run) && share_a_unit(conf, owner, section))
             return true;
         is_requested = is_requested || owner == section;
     }
@@ -326,13 +326,13 @@ uint32_t services_pending(const struct services *services)
 
 bool services_has_started(const struct service *service)
 {
-    return service->wanted && service->spawn == NULL && !service->failed;
+    return service->wanted && service->spawn == nullptr && !service->failed;
 }
 
 /* A retry does not count, or a unit that never starts would never fail its check. */
 static bool is_starting(const struct service *service)
 {
-    return service->wanted && service->spawn != NULL && !service->failed;
+    return service->wanted && service->spawn != nullptr && !service->failed;
 }
 
 static bool has_failed_to_start(const struct service *service)
@@ -385,17 +385,17 @@ void services_list_started(const struct services *services, uint32_t ret[static 
         ret[vip] = hash_units(conf, &conf->vips[vip]);
 }
 
-/* Returns the VIP's entry, else an unused one, else NULL. */
+/* Returns the VIP's entry, else an unused one, else nullptr. */
 static struct service *entry_of(struct services *services, const char *vip)
 {
-    struct service *free = NULL;
+    struct service *free = nullptr;
 
     for (unsigned i = 0; i < VIPS_MAX; i++) {
         struct service *service = &services->all[i];
 
         if (strcmp(service->vip, vip) == 0)
             return service;
-        if (free == NULL && service->vip[0] == '\0')
+        if (free == nullptr && service->vip[0] == '\0')
             free = service;
     }
     return free;
@@ -435,13 +435,13 @@ static void drop_if_outdated(struct services *services, const struct conf *forme
     const struct ipc_setup *setup = services->setup;
     const struct conf_vip *before = find_vip(former, service->vip);
     const struct conf_vip *now = find_vip(&setup->conf, service->vip);
-    const bool is_same = now != NULL && hash_units(&setup->conf, now) == service->units_hash;
-    const bool may_run = service->wanted || service->failed || service->spawn != NULL;
+    const bool is_same = now != nullptr && hash_units(&setup->conf, now) == service->units_hash;
+    const bool may_run = service->wanted || service->failed || service->spawn != nullptr;
 
     if (is_same && (is_held(services, service->vip) || has_left_host(services, service->vip)))
         return;
     kill_systemctl(service);
-    if (!is_same && may_run && before != NULL)
+    if (!is_same && may_run && before != nullptr)
         stop_old_units(services, former, before);
     if (service->failed || service->is_down)
         report(service, IPC_SERVICE_STOPPED, "");
@@ -464,7 +464,7 @@ static void follow_vip(struct services *services, const struct conf_vip *section
     const bool is_decided =
         wanted || (services->held.is_settled != 0 && has_left_host(services, section->name));
 
-    if (service == NULL || (service->vip[0] == '\0' ? !is_decided : service->wanted == wanted))
+    if (service == nullptr || (service->vip[0] == '\0' ? !is_decided : service->wanted == wanted))
         return;
     (void)snprintf(service->vip, sizeof(service->vip), "%s", section->name);
     service->units_hash = hash_units(&setup->conf, section);
@@ -504,7 +504,7 @@ void services_apply(struct services *services, const struct ipc_setup *setup)
 
     services->setup = setup;
     services_set_held(services, &newest);
-    for (unsigned i = 0; former != NULL && i < VIPS_MAX; i++)
+    for (unsigned i = 0; former != nullptr && i < VIPS_MAX; i++)
         if (services->all[i].vip[0] != '\0')
             drop_if_outdated(services, &former->conf, &services->all[i]);
     for (unsigned vip = 0; vip < setup->conf.vip_count; vip++)

@@ -32,7 +32,7 @@ struct service {
     bool failed;         /* the last start or stop failed */
     bool may_run;        /* a start was requested and has not failed; no stop has succeeded since */
     unsigned quick_retries;      /* retries of a failed stop since the last start */
-    struct spawn *spawn;         /* the running systemctl, or NULL */
+    struct spawn *spawn;         /* the running systemctl, or nullptr */
     struct unit_history history; /* since the last start */
     bool is_down;                /* a unit has started, but has since been reported as down */
 };
@@ -42,7 +42,7 @@ struct services {
     int engine;              /* socket to the engine */
     void (*idle)(void *arg); /* called when a systemctl has exited */
     void *arg;
-    const struct ipc_setup *setup; /* NULL until services_apply() */
+    const struct ipc_setup *setup; /* nullptr until services_apply() */
     struct ipc_held held;          /* the part of `newest` that applies to `setup` */
     struct ipc_held newest;        /* the keeper's last message */
     bool has_followed;             /* has acted on a message of the keeper */

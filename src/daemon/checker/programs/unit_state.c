@@ -18,7 +18,7 @@ static const char *find_block(const char *output, unsigned index)
 {
     for (; index > 0; index--) {
         output = strstr(output, "\n\n");
-        if (output == NULL)
+        if (output == nullptr)
             return "";
         output += 2;
     }

@@ -9,13 +9,13 @@
 /* A report takes two polls. */
 #define POLL_MS 4000
 
-/* Returns the units of a service that has started, or NULL. */
+/* Returns the units of a service that has started, or nullptr. */
 static const struct conf_words *watched_units(const struct service *service)
 {
     const struct conf *conf = &service->services->setup->conf;
     const int vip = services_has_started(service) ? conf_vip_index(conf, service->vip) : -1;
 
-    return vip >= 0 ? &conf->vips[vip].services : NULL;
+    return vip >= 0 ? &conf->vips[vip].services : nullptr;
 }
 
 /* Returns the unit's position in the poll, or unit_count. */
@@ -34,7 +34,7 @@ static void collect_units(struct unit_watch *watch)
     for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
         const struct conf_words *units = watched_units(&watch->services->all[vip]);
 
-        for (unsigned i = 0; units != NULL && i < units->count; i++) {
+        for (unsigned i = 0; units != nullptr && i < units->count; i++) {
             const char *unit = conf_word(&watch->services->setup->conf, units, i);
 
             if (find_unit(watch, unit) == watch->unit_count)
@@ -47,8 +47,8 @@ static void judge_service(const struct unit_watch *watch, struct service *servic
                           const struct conf_words *units)
 {
     struct unit_state sum = {UNIT_UP, 0};
-    const char *worst = NULL;
-    const char *most_restarted = NULL;
+    const char *worst = nullptr;
+    const char *most_restarted = nullptr;
     uint64_t most_restarts = 0;
 
     for (unsigned i = 0; i < units->count; i++) {
@@ -82,7 +82,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 {
     struct unit_watch *watch = arg;
 
-    watch->spawn = NULL;
+    watch->spawn = nullptr;
     if (end != SPAWN_EXITED || number != 0) {
         warn_once(watch, line[0] != '\0' ? line : "systemctl failed without a message");
         return;
@@ -92,7 +92,7 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
         struct service *service = &watch->services->all[vip];
         const struct conf_words *units = watched_units(service);
 
-        if (units != NULL)
+        if (units != nullptr)
             judge_service(watch, service, units);
     }
 }
@@ -101,7 +101,7 @@ static void on_timer(uv_timer_t *timer)
 {
     static const char *const command[] = {SYSTEMCTL, "show", UNIT_PROPERTIES};
     struct unit_watch *watch = timer->data;
-    const char *words[ARRAY_SIZE(command) + UNIT_WATCH_MAX + 1] = {NULL};
+    const char *words[ARRAY_SIZE(command) + UNIT_WATCH_MAX + 1] = {nullptr};
     const struct spawn_plan plan = {.arguments = words,
                                     .environment = systemctl_environment,
                                     .output = watch->output,
@@ -109,7 +109,7 @@ static void on_timer(uv_timer_t *timer)
                                     .ended = on_ended,
                                     .arg = watch};
 
-    if (watch->spawn != NULL)
+    if (watch->spawn != nullptr)
         return; /* systemctl has a timeout of its own */
     memcpy(words, command, sizeof(command));
     memcpy(words + ARRAY_SIZE(command), watch->units, watch->unit_count * sizeof(*watch->units));
@@ -121,7 +121,7 @@ static void on_timer(uv_timer_t *timer)
 static void abandon_poll(struct unit_watch *watch)
 {
     spawn_kill(watch->spawn);
-    watch->spawn = NULL;
+    watch->spawn = nullptr;
 }
 
 void unit_watch_update(struct unit_watch *watch)
@@ -144,5 +144,5 @@ void unit_watch_open(struct unit_watch *watch, struct services *services)
 void unit_watch_close(struct unit_watch *watch)
 {
     abandon_poll(watch);
-    uv_close((uv_handle_t *)&watch->timer, NULL);
+    uv_close((uv_handle_t *)&watch->timer, nullptr);
 }

@@ -13,7 +13,7 @@
 struct unit_watch {
     struct services *services;
     uv_timer_t timer;
-    struct spawn *spawn; /* the running systemctl, or NULL */
+    struct spawn *spawn; /* the running systemctl, or nullptr */
     bool has_warned;     /* of a failure to poll, since the last success */
     unsigned unit_count;
     const char *units[UNIT_WATCH_MAX]; /* the units to poll, each once */

@@ -8,7 +8,7 @@ int channels_open(struct channels *channels)
 {
     *channels = (struct channels){
         .batch = {.bytes = malloc(NETLINK_SEND_BYTES), .size = NETLINK_SEND_BYTES}};
-    int result = channels->batch.bytes == NULL ? -ENOMEM : 0;
+    int result = channels->batch.bytes == nullptr ? -ENOMEM : 0;
     if (result == 0)
         result = netlink_open(&channels->route, NETLINK_ROUTE);
     if (result == 0)

@@ -29,9 +29,9 @@ bool flows_add(struct flows *flows, const struct flow *flow)
     if (flows->count == flows->size) {
         const size_t size = flows->size == 0 ? 256 : 2 * flows->size;
         struct flow *items =
-            size > FLOWS_MAX ? NULL : reallocarray(flows->items, size, sizeof(*items));
+            size > FLOWS_MAX ? nullptr : reallocarray(flows->items, size, sizeof(*items));
 
-        if (items == NULL)
+        if (items == nullptr)
             return false;
         flows->items = items;
         flows->size = size;
@@ -61,7 +61,7 @@ void flows_sort(struct flows *flows)
 bool flows_contain(const struct flows *flows, const struct flow *flow)
 {
     return flows->count > 0 &&
-           bsearch(flow, flows->items, flows->count, sizeof(*flow), compare_flows) != NULL;
+           bsearch(flow, flows->items, flows->count, sizeof(*flow), compare_flows) != nullptr;
 }
 
 void flows_clear(struct flows *flows)

@@ -16,7 +16,7 @@
 #include <netinet/tcp.h>
 #include <string.h>
 
-/* Returns the list for the connection's VIP, or NULL if that VIP was not requested. struct flow
+/* Returns the list for the connection's VIP, or nullptr if that VIP was not requested. struct flow
  * records no interface, so a link-local address that several VIPs share matches none of them. */
 static struct flows *listing_find(struct listing *listing, const struct flow *flow)
 {
@@ -26,10 +26,10 @@ static struct flows *listing_find(struct listing *listing, const struct flow *fl
 
         if (index >= 0)
             return conf_address_is_ambiguous(vip.conf, vip_ref_address(vip, (unsigned)index))
-                       ? NULL
+                       ? nullptr
                        : &listing->flows[vip.index];
     }
-    return NULL;
+    return nullptr;
 }
 
 /* --- sockets --- */
@@ -105,7 +105,7 @@ static void visit_socket(void *arg, struct nlmsghdr *answer)
     memcpy(flow.client, socket->id.idiag_dst + (mapped ? 3 : 0), conf_family_bytes(flow.family));
     memcpy(flow.vip, socket->id.idiag_src + (mapped ? 3 : 0), conf_family_bytes(flow.family));
     struct flows *flows = listing_find(listing, &flow);
-    if (flows != NULL && (listing->idle_ms == 0 || idle_ms_of(answer) >= listing->idle_ms))
+    if (flows != nullptr && (listing->idle_ms == 0 || idle_ms_of(answer) >= listing->idle_ms))
         (void)flows_add(flows, &flow);
 }
 
@@ -214,7 +214,7 @@ static uint8_t tcp_state_of(struct nlattr *info)
     const struct netlink_attributes tcp = netlink_parse_nested(protocol.by_type[CTA_PROTOINFO_TCP]);
     const struct nlattr *state = tcp.by_type[CTA_PROTOINFO_TCP_STATE];
 
-    return state != NULL ? nla_get_u8(state) : TCP_CONNTRACK_NONE;
+    return state != nullptr ? nla_get_u8(state) : TCP_CONNTRACK_NONE;
 }
 
 /* The range also includes SYN_RECV, ESTABLISHED, FIN_WAIT and CLOSE_WAIT. */
@@ -248,7 +248,7 @@ static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *r
 
     *ret = (struct tuple){.source.family = family,
                           .destination.family = family,
-                          .has_zone = tuple.by_type[CTA_TUPLE_ZONE] != NULL};
+                          .has_zone = tuple.by_type[CTA_TUPLE_ZONE] != nullptr};
     (void)netlink_get(ports.by_type[CTA_PROTO_SRC_PORT], &ret->source_port, sizeof(uint16_t));
     (void)netlink_get(ports.by_type[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
     return netlink_get(addresses.by_type[ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC], ret->source.bytes,
@@ -300,14 +300,15 @@ static void visit_conntrack(void *arg, struct nlmsghdr *answer)
         !read_tuple(all.by_type[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
         return;
     struct flow flow = flow_of(&request);
-    struct flows *flows = (status & IPS_DST_NAT) != 0 ? listing_find(search->listing, &flow) : NULL;
-    if (flows != NULL) {
+    struct flows *flows =
+        (status & IPS_DST_NAT) != 0 ? listing_find(search->listing, &flow) : nullptr;
+    if (flows != nullptr) {
         flow.kind = (uint16_t)classify_dnat(search, &request, &reply);
         (void)flows_add(flows, &flow);
     }
     flow = flow_of(&reply);
-    flows = (status & IPS_SRC_NAT) != 0 ? listing_find(search->listing, &flow) : NULL;
-    if (flows != NULL && search->listing->is_nat_only)
+    flows = (status & IPS_SRC_NAT) != 0 ? listing_find(search->listing, &flow) : nullptr;
+    if (flows != nullptr && search->listing->is_nat_only)
         (void)flows_add(flows, &flow);
 }
 
@@ -399,7 +400,7 @@ static void visit_outdated(void *arg, struct nlmsghdr *answer)
                                     .key = all.by_type[CTA_TUPLE_ORIG]};
 
     /* Open vSwitch stores arbitrary numbers in the labels of its zones. */
-    if (all.by_type[CTA_ZONE] == NULL)
+    if (all.by_type[CTA_ZONE] == nullptr)
         (void)netlink_get(all.by_type[CTA_LABELS], entry.labels, sizeof(entry.labels));
     if (!purge->is_outdated(purge->arg, &entry))
         return;
@@ -407,7 +408,7 @@ static void visit_outdated(void *arg, struct nlmsghdr *answer)
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         const struct nlattr *key = all.by_type[keys[i] & NLA_TYPE_MASK];
 
-        if (key != NULL)
+        if (key != nullptr)
             netlink_put(removal, keys[i], nla_data(key), (size_t)nla_len(key));
     }
     (void)netlink_command(purge->netfilter, removal);

@@ -169,7 +169,7 @@ static int put_addresses(const struct job *job)
             else
                 put_ipv6(job, address);
         }
-        result = netlink_batch_run(&job->kernel->route, &job->kernel->batch, NULL);
+        result = netlink_batch_run(&job->kernel->route, &job->kernel->batch, nullptr);
         if (result < 0 && result != -ESRCH) /* on renewal, the local route is already gone */
             return result;
     }
@@ -210,13 +210,13 @@ struct survey {
     uint32_t tag;
     uint32_t ifindex; /* the parking device */
     uint32_t left_s;
-    const struct vip_ref *vip; /* if NULL, `parking` is not filled in */
+    const struct vip_ref *vip; /* if nullptr, `parking` is not filled in */
     struct parking *parking;
 };
 
 static void note_parked(struct survey *survey, const struct conf_address *address, uint32_t left_s)
 {
-    if (survey->vip != NULL) {
+    if (survey->vip != nullptr) {
         const int index = vip_ref_find(*survey->vip, address->family, address->bytes);
 
         if (index < 0 || left_s == 0)
@@ -291,7 +291,8 @@ static void queue_route_removal(void *arg, struct nlmsghdr *answer)
     const struct rtmsg header = {.rtm_family = AF_INET6, .rtm_dst_len = 128};
     const struct netlink_attributes all = netlink_parse(answer, sizeof(header));
 
-    if (all.by_type[RTA_DST] == NULL || netlink_get_u32(all.by_type[RTA_TABLE]) != removal->table)
+    if (all.by_type[RTA_DST] == nullptr ||
+        netlink_get_u32(all.by_type[RTA_TABLE]) != removal->table)
         return;
     struct nl_msg *message = netlink_request(RTM_DELROUTE, 0, &header, sizeof(header));
     netlink_put(message, RTA_DST, nla_data(all.by_type[RTA_DST]),
@@ -309,7 +310,7 @@ void parking_remove(struct channels *kernel, uint32_t tag)
 
     netlink_batch_begin(&kernel->batch);
     (void)visit_routes(&kernel->route, tag, queue_route_removal, &removal);
-    (void)netlink_batch_run(&kernel->route, &kernel->batch, NULL);
+    (void)netlink_batch_run(&kernel->route, &kernel->batch, nullptr);
     for (size_t i = 0; i < sizeof(families); i++)
         while (netlink_command(&kernel->route, rule_request(RTM_DELRULE, families[i], tag)) == 0)
             ;

@@ -40,7 +40,7 @@ const struct mapping_sender *egress_find_sender(const struct egress_source *sour
     for (unsigned i = 0; i < source->sender_count; i++)
         if (conf_address_equal(&source->senders[i].address, address))
             return &source->senders[i];
-    return NULL;
+    return nullptr;
 }
 
 /* Returns true if each sender of `before` has the same rules in `after`. */
@@ -50,7 +50,7 @@ static bool keeps_senders(const struct egress_source *before, const struct egres
         const struct mapping_sender *was = &before->senders[i];
         const struct mapping_sender *is = egress_find_sender(after, &was->address);
 
-        if (is == NULL || strcmp(is->veth, was->veth) != 0 ||
+        if (is == nullptr || strcmp(is->veth, was->veth) != 0 ||
             (is->state == IPC_SENDER_REPLACED) != (was->state == IPC_SENDER_REPLACED))
             return false;
     }
@@ -118,7 +118,7 @@ unsigned egress_find_bypassed(const struct egress *egress, struct netlink *route
     EACH_BIT (vip, egress->wanted & ~egress->failed) {
         const struct egress_source *source = &egress->rules.sources[vip];
 
-        if (egress_find_sender(source, &entry->client) != NULL &&
+        if (egress_find_sender(source, &entry->client) != nullptr &&
             !conf_address_equal(&entry->source, &source->address) &&
             find_outgoing_link(route, entry) == source->ifindex)
             return vip;

@@ -24,7 +24,7 @@ struct egress_change {
 struct egress_change egress_update(struct egress *egress, const struct port_rules *ports,
                                    struct netlink *route);
 
-/* Returns the sender that has this address, or NULL. */
+/* Returns the sender that has this address, or nullptr. */
 const struct mapping_sender *egress_find_sender(const struct egress_source *source,
                                                 const struct conf_address *address);
 

@@ -36,10 +36,10 @@ static void write_zone_filter(struct transaction *work)
     struct nftnl_rule *rule = transaction_add_rule(work, "zones");
 
     statement_match_tag(rule, NFT_CMP_NEQ, TAG_SENDER);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
     rule = transaction_add_rule(work, "zones");
     expression_match_protocol(rule, IPPROTO_TCP);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
 }
 
 static void write_zone(struct transaction *work, const struct egress_source *source,
@@ -106,7 +106,7 @@ static void write_drop(struct transaction *work)
     statement_match_label(rule, LABEL_TRANSLATED);
     statement_match_direction(rule, IP_CT_DIR_ORIGINAL);
     expression_match_local(rule, NFT_CMP_NEQ, NFTA_FIB_F_SADDR);
-    expression_verdict(rule, NF_DROP, NULL);
+    expression_verdict(rule, NF_DROP, nullptr);
 }
 
 static void add_tables(struct transaction *work)

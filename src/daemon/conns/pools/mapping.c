@@ -154,7 +154,7 @@ const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wa
 {
     struct routing_targets targets = {.route = route, .conf = conf};
     struct mapping next = {.address = mapping->address, .port_count = wanted->port_count};
-    const char *reason = NULL;
+    const char *reason = nullptr;
     bool serves = false;
 
     memcpy(next.ports, wanted->ports, sizeof(next.ports));
@@ -162,14 +162,14 @@ const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wa
         const struct ipc_replica *one = &wanted->replicas[i];
         const bool is_proxied = one->address.family != next.address.family;
         struct replica replica = {.id = one->id, .address = one->address};
-        const char *fault = NULL;
+        const char *fault = nullptr;
 
         if (!find_replica(mapping, &targets, &replica))
             fault = "the container is not on a bridge network of this host";
         else if (!copy_host_ports(&replica, wanted, one->host_ports) && is_proxied)
             fault = "the container has no address of this family, and docker-proxy cannot be used";
         replica.is_stopping = one->is_stopping != 0;
-        if (fault != NULL) {
+        if (fault != nullptr) {
             reason = replica.is_stopping ? reason : fault;
             continue;
         }
@@ -187,7 +187,7 @@ const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wa
             next.senders[next.sender_count++] = sender;
     }
     *mapping = next;
-    return serves ? NULL : reason;
+    return serves ? nullptr : reason;
 }
 
 void mapping_remove_containers(struct mapping *mapping)

@@ -39,8 +39,8 @@ struct mapping {
     struct mapping_sender senders[IPC_SENDERS_MAX];
 };
 
-/* Replaces `*mapping` with the part of `wanted` that passes the checks. Returns NULL, or the reason
- * why none of the replicas that should get connections can. */
+/* Replaces `*mapping` with the part of `wanted` that passes the checks. Returns nullptr, or the
+ * reason why none of the replicas that should get connections can. */
 const char *mapping_update(struct mapping *mapping, const struct ipc_mapping *wanted,
                            struct netlink *route, const struct conf *conf);
 

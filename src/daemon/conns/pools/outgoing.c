@@ -116,7 +116,7 @@ static bool reset_connection(struct netlink *netfilter, const struct conntrack_e
 /* Before an exit, gives a busy kernel the time to pass tickles, ACKs and resets. */
 static void await_resets(void)
 {
-    (void)nanosleep(&(struct timespec){.tv_nsec = 50 * NS_PER_MS}, NULL);
+    (void)nanosleep(&(struct timespec){.tv_nsec = 50 * NS_PER_MS}, nullptr);
 }
 
 /* This function and those that call it return true if the entry is to be deleted. */
@@ -141,7 +141,7 @@ static bool visit_tcp(struct sweep *sweep, unsigned vip, const struct conntrack_
         listing_set_label(&sweep->outgoing->kernel->netfilter, entry, LABEL_ORPHANED,
                           sweep->is_last);
     if (sweep->fates[vip] == FATE_TEST) {
-        if (egress_find_sender(source, &entry->client) == NULL)
+        if (egress_find_sender(source, &entry->client) == nullptr)
             return end_entry(sweep, entry); /* another container uses the address now */
         if (entry->is_open && entry->is_established)
             (void)tickle_container(entry, false);
@@ -164,7 +164,7 @@ static bool is_outdated_flow(const struct sweep *sweep, unsigned vip,
      * no longer match it. */
     if (sweep->fates[vip] == FATE_SUSPEND)
         return !entry->has_zone;
-    if (sender == NULL)
+    if (sender == nullptr)
         return true;
     if (sender->state == IPC_SENDER_REPLACED)
         return has_own_port;

@@ -59,14 +59,14 @@ static void write_filter(struct transaction *work, const struct port_rules *rule
     const struct range ranges[] = {closed_range(rules, AF_INET), closed_range(rules, AF_INET6)};
     const uint8_t icmp[] = {IPPROTO_ICMP, IPPROTO_ICMPV6};
 
-    transaction_add_chain(work, "closed", NULL);
-    transaction_add_chain(work, "refuse", NULL);
+    transaction_add_chain(work, "closed", nullptr);
+    transaction_add_chain(work, "refuse", nullptr);
     write_refuse(work);
     for (uint32_t hook = NF_INET_LOCAL_IN; hook <= NF_INET_LOCAL_OUT; hook++)
         transaction_add_chain(work, hooks[hook], HOOK(hook, priority));
     struct nftnl_rule *rule = transaction_add_rule(work, "closed");
     statement_match_direction(rule, IP_CT_DIR_REPLY);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
     for (unsigned i = 0; i < 2; i++) {
         if (ranges[i].first.family == 0)
             continue;
@@ -82,7 +82,7 @@ static void write_filter(struct transaction *work, const struct port_rules *rule
 
         rule = transaction_add_rule(work, "closed");
         expression_match_protocol(rule, icmp[i]);
-        expression_verdict(rule, NF_ACCEPT, NULL);
+        expression_verdict(rule, NF_ACCEPT, nullptr);
     }
 }
 
@@ -124,7 +124,7 @@ static void write_round_robin(struct transaction *work, const struct mapping *ma
             statement_match_every_nth(rule, left);
         left--;
         if (is_via && host_port != 0)
-            statement_translate(rule, NULL, host_port);
+            statement_translate(rule, nullptr, host_port);
         else if (has_same_family(mapping, replica))
             statement_translate(rule, &replica->address, port->target);
         else
@@ -149,12 +149,12 @@ static void write_masquerade(struct transaction *work, const struct conf_address
 static void approve(struct nftnl_rule *rule)
 {
     statement_set_tag(rule, TAG_APPROVED);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
 }
 
 static void write_check(struct transaction *work, const struct mapping *mapping, const char *chain)
 {
-    transaction_add_chain(work, chain, NULL);
+    transaction_add_chain(work, chain, nullptr);
     for (unsigned i = 0; i < mapping->replica_count; i++) {
         const struct replica *replica = &mapping->replicas[i];
 
@@ -221,10 +221,10 @@ static const struct {
     const char *chain;
     struct transaction_hook hook;
 } counters[PORT_COUNTERS] = {
-    [PORT_FORWARD_ENTERED] = {"forward_entered", {NF_INET_FORWARD, ENTERED_PRIORITY, NULL}},
-    [PORT_FORWARD_PASSED] = {"forward_passed", {NF_INET_FORWARD, PASSED_PRIORITY, NULL}},
-    [PORT_INPUT_ENTERED] = {"input_entered", {NF_INET_LOCAL_IN, ENTERED_PRIORITY, NULL}},
-    [PORT_INPUT_PASSED] = {"input_passed", {NF_INET_LOCAL_IN, PASSED_PRIORITY, NULL}},
+    [PORT_FORWARD_ENTERED] = {"forward_entered", {NF_INET_FORWARD, ENTERED_PRIORITY, nullptr}},
+    [PORT_FORWARD_PASSED] = {"forward_passed", {NF_INET_FORWARD, PASSED_PRIORITY, nullptr}},
+    [PORT_INPUT_ENTERED] = {"input_entered", {NF_INET_LOCAL_IN, ENTERED_PRIORITY, nullptr}},
+    [PORT_INPUT_PASSED] = {"input_passed", {NF_INET_LOCAL_IN, PASSED_PRIORITY, nullptr}},
 };
 
 static void write_counters(struct transaction *work, const struct port_rules *rules)
@@ -234,7 +234,7 @@ static void write_counters(struct transaction *work, const struct port_rules *ru
         struct nftnl_rule *rule = transaction_add_rule(work, counters[i].chain);
 
         statement_match_tag(rule, NFT_CMP_NEQ, TAG_APPROVED);
-        expression_verdict(rule, NF_ACCEPT, NULL);
+        expression_verdict(rule, NF_ACCEPT, nullptr);
         EACH_BIT (vip, rules->closed) {
             rule = transaction_add_rule(work, counters[i].chain);
             statement_match_address(rule, SIDE_ORIGINAL, &rules->mappings[vip].address);
@@ -250,8 +250,8 @@ static void write_mapping(struct transaction *work, const struct port_rules *rul
     transaction_add_nat_chain(work, "nat_in", HOOK(NF_INET_PRE_ROUTING, NAT_PRIORITY));
     transaction_add_nat_chain(work, "nat_out", HOOK(NF_INET_LOCAL_OUT, NAT_PRIORITY));
     transaction_add_nat_chain(work, "nat_post", HOOK(NF_INET_POST_ROUTING, MASQUERADE_PRIORITY));
-    transaction_add_chain(work, "direct", NULL);
-    transaction_add_chain(work, "proxied", NULL);
+    transaction_add_chain(work, "direct", nullptr);
+    transaction_add_chain(work, "proxied", nullptr);
     write_filter(work, rules, CHECK_PRIORITY);
     write_counters(work, rules);
     EACH_BIT (vip, rules->closed) {
@@ -272,7 +272,7 @@ static void write_binding(struct transaction *work, const struct port_rules *rul
     transaction_add_chain(work, "postrouting", HOOK(BRIDGE_POSTROUTING, 0));
     struct nftnl_rule *rule = transaction_add_rule(work, "postrouting");
     statement_match_tag(rule, NFT_CMP_NEQ, TAG_APPROVED);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
     EACH_BIT (vip, rules->closed) {
         for (unsigned i = 0; i < rules->mappings[vip].replica_count; i++) {
             const struct replica *replica = &rules->mappings[vip].replicas[i];
@@ -282,7 +282,7 @@ static void write_binding(struct transaction *work, const struct port_rules *rul
                                        replica->address.family == AF_INET ? ETH_P_IP : ETH_P_IPV6);
             statement_compare_address(rule, SIDE_DESTINATION, NFT_CMP_EQ, &replica->address);
             statement_match_interface(rule, NFT_META_OIFNAME, NFT_CMP_NEQ, replica->veth);
-            expression_verdict(rule, NF_DROP, NULL);
+            expression_verdict(rule, NF_DROP, nullptr);
         }
     }
 }
@@ -310,20 +310,20 @@ static void write_guard(struct transaction *work, const struct port_rules *rules
     write_filter(work, rules, GUARD_PRIORITY);
     struct nftnl_rule *rule = transaction_add_rule(work, "closed");
     statement_match_tag(rule, NFT_CMP_EQ, TAG_APPROVED);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
     /* Preserved connections outlive the daemon. Another container could only reset them. The empty
      * chain keeps NAT working where Docker has no such chain. */
     transaction_add_nat_chain(work, "nat_in", HOOK(NF_INET_PRE_ROUTING, NAT_PRIORITY));
     rule = transaction_add_rule(work, "closed");
     statement_match_translated(rule);
     expression_match_tcp_flags(rule, TH_SYN, 0);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
     EACH_BIT (vip, rules->closed)
         write_udp_guard(work, &rules->mappings[vip]);
     if (life_s != 0) {
         rule = transaction_add_rule(work, "closed");
         statement_match_after(rule, life_s);
-        expression_verdict(rule, NF_ACCEPT, NULL);
+        expression_verdict(rule, NF_ACCEPT, nullptr);
     }
     EACH_BIT (vip, rules->closed) {
         write_dispatch(work, SIDE_ORIGINAL, &rules->mappings[vip], "refuse");
@@ -417,7 +417,7 @@ static void note_rule(void *arg, struct nlmsghdr *answer)
 {
     struct nftnl_rule *rule = nftnl_rule_alloc();
 
-    if (rule == NULL)
+    if (rule == nullptr)
         return;
     if (nftnl_rule_nlmsg_parse(answer, rule) == 0)
         (void)nftnl_expr_foreach(rule, note_counter, arg);
@@ -446,7 +446,7 @@ static void note_table(void *arg, struct nlmsghdr *answer)
     struct search *search = arg;
     const struct nlattr *name = nlmsg_find_attr(answer, sizeof(struct nfgenmsg), NFTA_TABLE_NAME);
 
-    if (name == NULL || nla_len(name) > PORT_RULES_NAME_MAX)
+    if (name == nullptr || nla_len(name) > PORT_RULES_NAME_MAX)
         return;
     if (search->name[0] == '\0' && strncmp(nla_data(name), GUARD_PREFIX, strlen(GUARD_PREFIX)) == 0)
         (void)nla_strlcpy(search->name, name, PORT_RULES_NAME_MAX);

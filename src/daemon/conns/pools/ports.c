@@ -155,7 +155,7 @@ static void note_table(void *arg, struct nlmsghdr *message)
     struct ports *ports = arg;
     const struct nlattr *name = nlmsg_find_attr(message, sizeof(struct nfgenmsg), NFTA_TABLE_NAME);
 
-    if (message->nlmsg_pid != ports->kernel->netfilter.port && name != NULL &&
+    if (message->nlmsg_pid != ports->kernel->netfilter.port && name != nullptr &&
         (nla_strcmp(name, ports->rules.guard_name) == 0 ||
          nla_strcmp(name, ports->outgoing.egress.rules.guard_name) == 0))
         ports->is_guard_damaged = true;
@@ -260,7 +260,7 @@ static const char *explain(int error)
 {
     if (error == -EOPNOTSUPP || error == -ENOENT || error == -EINVAL)
         return "the kernel is older than 5.12, or lacks NAT for nftables";
-    return error < 0 ? strerror(-error) : NULL;
+    return error < 0 ? strerror(-error) : nullptr;
 }
 
 static bool has_room(const struct port_rules *rules, unsigned vip, const struct ipc_mapping *wanted)
@@ -272,14 +272,14 @@ static bool has_room(const struct port_rules *rules, unsigned vip, const struct 
     return pairs <= PORT_RULES_PAIRS_MAX;
 }
 
-/* Returns NULL, or why the mapping will not be in effect. */
+/* Returns nullptr, or why the mapping will not be in effect. */
 static const char *apply_mapping(struct ports *ports, unsigned vip,
                                  const struct ipc_mapping *wanted, struct batch *batch)
 {
     static const struct ipc_mapping none = {.kind = IPC_MAPPING_NONE};
     struct ipc_mapping_result *reply = &ports->results[vip];
     struct mapping *mapping = &ports->rules.mappings[vip];
-    const char *refusal = NULL;
+    const char *refusal = nullptr;
 
     if (wanted->kind == IPC_MAPPING_PORTS && reply->obstacle == IPC_MISTAKE_RESERVED)
         return RESERVED_TEXT;
@@ -319,7 +319,7 @@ static void handle_mapping(struct ports *ports, const struct ipc_mapping *wanted
     batch->received |= BIT(vip);
     const char *refusal = apply_mapping(ports, vip, wanted, batch);
 
-    if (refusal != NULL)
+    if (refusal != nullptr)
         ipc_text_set(ports->results[vip].refusal, sizeof(reply.refusal), refusal);
 }
 

@@ -171,7 +171,7 @@ void statement_match_label(struct nftnl_rule *rule, unsigned label)
 
 void statement_match_after(struct nftnl_rule *rule, uint32_t delay_s)
 {
-    const uint64_t end_ns = htobe64(((uint64_t)time(NULL) + delay_s) * NS_PER_S);
+    const uint64_t end_ns = htobe64(((uint64_t)time(nullptr) + delay_s) * NS_PER_S);
 
     expression_load_meta(rule, NFT_META_TIME_NS);
     expression_to_network_order(rule, sizeof(end_ns));
@@ -213,7 +213,7 @@ void statement_translate(struct nftnl_rule *rule, const struct conf_address *add
 
     nftnl_expr_set_u32(one, NFTNL_EXPR_IMM_DREG, NFT_REG_2);
     nftnl_expr_set(one, NFTNL_EXPR_IMM_DATA, &value, sizeof(value));
-    if (address == NULL) {
+    if (address == nullptr) {
         nftnl_expr_set_u32(expression_add(rule, "redir"), NFTNL_EXPR_REDIR_REG_PROTO_MIN,
                            NFT_REG_2);
         return;

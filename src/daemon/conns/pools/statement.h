@@ -8,7 +8,7 @@
 
 #include <linux/netfilter/nf_conntrack_tuple_common.h>
 
-#define HOOK(number, priority) (&(struct transaction_hook){number, priority, NULL})
+#define HOOK(number, priority) (&(struct transaction_hook){number, priority, nullptr})
 
 /* Where a rule takes an address from. */
 enum side {
@@ -70,7 +70,7 @@ void statement_reset(struct nftnl_rule *rule);
 
 /* Matches the first of every `count` packets. */
 void statement_match_every_nth(struct nftnl_rule *rule, uint32_t count);
-/* Changes the destination. If `address` is NULL, it becomes that of the incoming interface. */
+/* Changes the destination. If `address` is nullptr, it becomes that of the incoming interface. */
 void statement_translate(struct nftnl_rule *rule, const struct conf_address *address,
                          uint16_t port);
 /* Changes the connection's source. With `keeps_port`, the port stays if it is free. */

@@ -189,7 +189,7 @@ static void write_forward(const struct rules *rules)
     struct nftnl_rule *rule = add_rule(rules, RULES_CHAIN_FORWARD);
 
     match_not_local(rule);
-    expression_verdict(rule, NF_DROP, NULL);
+    expression_verdict(rule, NF_DROP, nullptr);
     for (unsigned i = 0; i < rules->owner_count; i++) {
         rule = add_rule(rules, RULES_CHAIN_FORWARD);
         expression_match(rule, FIELD_MAC_DESTINATION, NFT_CMP_EQ, rules->owners[i]);
@@ -208,11 +208,11 @@ static void write_icmp(const struct rules *rules)
     struct nftnl_rule *rule = add_rule(rules, RULES_CHAIN_ICMP);
 
     match_not_local(rule);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
     for (unsigned i = 0; i < rules->owner_count; i++) {
         rule = add_rule(rules, RULES_CHAIN_ICMP);
         expression_match(rule, FIELD_MAC_SOURCE, NFT_CMP_EQ, rules->owners[i]);
-        expression_verdict(rule, NF_ACCEPT, NULL);
+        expression_verdict(rule, NF_ACCEPT, nullptr);
     }
     for (unsigned i = 0; i < rules->owner_count; i++) {
         rule = add_rule(rules, RULES_CHAIN_ICMP);
@@ -233,7 +233,7 @@ static void write_ingress(const struct rules *rules, const struct rules_family *
     expression_match(rule, FIELD_NETWORK(family->source, conf_family_bytes(family->af)), NFT_CMP_EQ,
                      probe_foreign_source(family->af));
     expression_match_protocol(rule, IPPROTO_UDP);
-    expression_verdict(rule, NF_DROP, NULL);
+    expression_verdict(rule, NF_DROP, nullptr);
     if (rules->relays) {
         rule = add_vip_rule(rules, family, family->destination);
         relay(rule, rules, family);
@@ -253,7 +253,7 @@ static void write_ingress(const struct rules *rules, const struct rules_family *
     expression_match_protocol(rule, family->icmp);
     expression_match(rule, FIELD_TRANSPORT(0, 1), NFT_CMP_EQ, &reply);
     expression_match(rule, FIELD_TRANSPORT(4, 2), NFT_CMP_EQ, &id);
-    expression_verdict(rule, NF_DROP, NULL);
+    expression_verdict(rule, NF_DROP, nullptr);
 }
 
 static void write_tcp(const struct rules *rules, const struct rules_family *family)
@@ -274,12 +274,12 @@ static void write_tcp(const struct rules *rules, const struct rules_family *fami
     rule = add_rule(rules, family->chain_tcp);
     load_tuple(rule, family);
     (void)expression_look_up(rule, family->sets[RULES_LOCAL]);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
 
     rule = add_rule(rules, family->chain_tcp);
     set_owner_mac(rule, family);
     expression_verdict(rule, NFT_GOTO, family->chain_watch);
-    if (rules->default_mac == NULL)
+    if (rules->default_mac == nullptr)
         return;
 
     rule = add_rule(rules, family->chain_tcp);
@@ -303,12 +303,12 @@ static void write_open(const struct rules *rules, const struct rules_family *fam
     rule = add_rule(rules, family->chain_open);
     expression_match_tcp_flags(rule, TH_SYN | TH_ACK, TH_SYN);
     match_not_local(rule);
-    expression_verdict(rule, NF_DROP, NULL);
+    expression_verdict(rule, NF_DROP, nullptr);
     if (rules->owner_count == 0)
         return;
 
     rule = add_rule(rules, family->chain_open);
-    if (rules->default_mac == NULL) {
+    if (rules->default_mac == nullptr) {
         set_owner_mac(rule, family);
         (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->own_mac);
     }
@@ -339,7 +339,7 @@ static void write_retransmit_watch(const struct rules *rules, const struct rules
     load_tuple(rule, family);
     (void)expression_insert(rule, NFT_DYNSET_OP_ADD, family->sets[RULES_LOCAL]);
     (void)expression_set(rule, FIELD_MAC_DESTINATION, rules->own_mac);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
 
     expression_verdict(add_rule(rules, family->chain_watch), NFT_GOTO, RULES_CHAIN_FORWARD);
 }
@@ -392,14 +392,14 @@ static void create_table(struct transaction *work, struct vip_ref vip, const cha
     transaction_add_table(work);
     transaction_add_addresses(work, vip.conf, vip.index);
     transaction_add_chain(work, RULES_CHAIN_INGRESS, &hook);
-    transaction_add_chain(work, RULES_CHAIN_FORWARD, NULL);
-    transaction_add_chain(work, RULES_CHAIN_ICMP, NULL);
+    transaction_add_chain(work, RULES_CHAIN_FORWARD, nullptr);
+    transaction_add_chain(work, RULES_CHAIN_ICMP, nullptr);
     for (unsigned i = 0; i < RULES_FAMILIES; i++) {
         const struct rules_family *family = &rules_families[i];
 
-        transaction_add_chain(work, family->chain_tcp, NULL);
-        transaction_add_chain(work, family->chain_open, NULL);
-        transaction_add_chain(work, family->chain_watch, NULL);
+        transaction_add_chain(work, family->chain_tcp, nullptr);
+        transaction_add_chain(work, family->chain_open, nullptr);
+        transaction_add_chain(work, family->chain_watch, nullptr);
         for (unsigned set = 0; set < RULES_SETS; set++)
             put_set(work, family, (enum rules_set)set);
     }
@@ -456,7 +456,7 @@ static void add_flow(struct nftnl_set *set, const struct flow *flow, const struc
     memcpy(key + 2 * bytes, &flow->client_port, sizeof(flow->client_port));
     memcpy(key + 2 * bytes + 4, &flow->vip_port, sizeof(flow->vip_port));
     struct nftnl_set_elem *element = transaction_element(set, key, 2 * bytes + 8);
-    if (hosts != NULL)
+    if (hosts != nullptr)
         nftnl_set_elem_set(element, NFTNL_SET_ELEM_DATA, hosts[flow->owner].mac, KERNEL_MAC_BYTES);
 }
 
@@ -470,16 +470,16 @@ int forward_rules_insert(struct channels *kernel, const struct table *table,
 
         for (unsigned f = 0; f < RULES_FAMILIES; f++) {
             const struct rules_family *family = &rules_families[f];
-            struct nftnl_set *set = NULL;
+            struct nftnl_set *set = nullptr;
 
             for (size_t i = first; i < flows->count && i < first + ELEMENTS_MAX; i++) {
                 if (flows->items[i].family != family->af)
                     continue;
-                if (set == NULL)
+                if (set == nullptr)
                     set = transaction_new_set(&work, family->sets[to.set]);
                 add_flow(set, &flows->items[i], to.hosts);
             }
-            if (set != NULL)
+            if (set != nullptr)
                 transaction_add_elements(&work, set);
         }
         result = transaction_commit(&work, &kernel->netfilter);

@@ -53,7 +53,7 @@ enum rules_set {
 struct rules {
     uint32_t ifindex;
     const uint8_t *own_mac;     /* this host's MAC address */
-    const uint8_t *default_mac; /* MAC address that gets all unknown connections, or NULL */
+    const uint8_t *default_mac; /* MAC address that gets all unknown connections, or nullptr */
     bool is_parked;
     bool relays; /* relay everything that arrives for the VIP after its release */
     unsigned owner_count;

@@ -441,7 +441,7 @@ void holder_on_listed(struct preserve_vip *state, const struct flows *found)
     struct holder *holder = &state->holder;
     struct transfer_list list = {.kind = TRANSFER_STANDBY};
 
-    if (state->order.standby == NODE_NONE || state->out.bytes != NULL)
+    if (state->order.standby == NODE_NONE || state->out.bytes != nullptr)
         return;
     add_for_reset(&list.flows, found);
     add_for_reset(&list.flows, &holder->flows);

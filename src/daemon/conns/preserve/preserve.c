@@ -33,11 +33,11 @@ static struct preserve_vip *open_state(struct preserve_context *context, unsigne
 {
     struct preserve_vip *state = context->vips[vip];
 
-    if (state != NULL)
+    if (state != nullptr)
         return state;
     state = calloc(1, sizeof(*state));
-    if (state == NULL)
-        return NULL;
+    if (state == nullptr)
+        return nullptr;
     state->context = context;
     state->vip = (struct vip_ref){context->conf, vip};
     state->id = name_id(context->conf->vips[vip].name);
@@ -64,11 +64,12 @@ static void test_kernel_rules(struct preserve_vip *state)
 
 void preserve_on_order(struct preserve_context *context, const struct ipc_preserve_order *order)
 {
-    struct preserve_vip *state =
-        is_vip(context->conf, order->vip, order->vip_id) ? open_state(context, order->vip) : NULL;
+    struct preserve_vip *state = is_vip(context->conf, order->vip, order->vip_id)
+                                     ? open_state(context, order->vip)
+                                     : nullptr;
 
     context->now_ns = clock_now_ns();
-    if (state == NULL) {
+    if (state == nullptr) {
         const struct ipc_preserve_report none = {
             .type = IPC_PRESERVE_REPORT, .vip = order->vip, .sequence = order->sequence};
 
@@ -97,17 +98,17 @@ static void end_transfer(struct preserve_vip *state, bool has_arrived)
 
 void preserve_on_parcel(struct preserve_context *context, const struct ipc_preserve_parcel *parcel)
 {
-    struct preserve_vip *state = NULL;
+    struct preserve_vip *state = nullptr;
     struct message message;
 
     context->now_ns = clock_now_ns();
     if (!is_peer(context, parcel->node) || !message_decode(parcel, &message) ||
         message.type > MESSAGE_DONE)
         return;
-    for (unsigned vip = 0; vip < context->conf->vip_count && state == NULL; vip++)
+    for (unsigned vip = 0; vip < context->conf->vip_count && state == nullptr; vip++)
         if (is_vip(context->conf, vip, message.vip))
             state = open_state(context, vip);
-    if (state == NULL)
+    if (state == nullptr)
         return;
     if (message.type == MESSAGE_READY || message.type == MESSAGE_FORWARDING)
         former_on_message(state, parcel->node, &message);
@@ -136,7 +137,7 @@ static void read_probes(struct preserve_vip *state)
 void preserve_watch(const struct preserve_context *context, struct loop *loop)
 {
     for (unsigned vip = 0; vip < VIPS_MAX; vip++)
-        if (context->vips[vip] != NULL)
+        if (context->vips[vip] != nullptr)
             loop_watch(loop, context->vips[vip]->probe_fd, POLLIN);
     loop_wake_at(loop, context->wake_ns);
 }
@@ -145,7 +146,7 @@ void preserve_read_probes(struct preserve_context *context, const struct loop *l
 {
     context->now_ns = clock_now_ns();
     for (unsigned vip = 0; vip < VIPS_MAX; vip++)
-        if (context->vips[vip] != NULL && loop_events(loop, context->vips[vip]->probe_fd) != 0)
+        if (context->vips[vip] != nullptr && loop_events(loop, context->vips[vip]->probe_fd) != 0)
             read_probes(context->vips[vip]);
 }
 
@@ -182,9 +183,9 @@ static void step_transfer(struct preserve_vip *state, bool has_turn)
     const uint64_t now_ns = state->context->now_ns;
     struct message chunk;
 
-    if (state->in.bytes != NULL && preserve_is_due(state, state->in.give_up_ns))
+    if (state->in.bytes != nullptr && preserve_is_due(state, state->in.give_up_ns))
         transfer_in_end(&state->in);
-    if (state->out.bytes == NULL)
+    if (state->out.bytes == nullptr)
         return;
     if (preserve_is_due(state, state->out.give_up_ns)) {
         end_transfer(state, false);
@@ -243,12 +244,12 @@ void preserve_step_all(struct preserve_context *context)
     for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
         struct preserve_vip *state = context->vips[vip];
 
-        if (state == NULL)
+        if (state == nullptr)
             continue;
         holder_step(state);
         former_step(state);
         step_transfer(state, transfers < TRANSFERS_MAX);
-        transfers += state->out.bytes != NULL;
+        transfers += state->out.bytes != nullptr;
         report_state(state);
         due |= (uint32_t)preserve_is_due(state, state->list_ns) << vip;
         offering |= (uint32_t)(state->former.phase == FORMER_OFFERING) << vip;
@@ -267,7 +268,7 @@ static void close_state(struct preserve_context *context, unsigned vip)
 {
     struct preserve_vip *state = context->vips[vip];
 
-    if (state == NULL)
+    if (state == nullptr)
         return;
     holder_drop(state, UINT64_MAX);
     if (!former_outlives_daemon(state))
@@ -280,7 +281,7 @@ static void close_state(struct preserve_context *context, unsigned vip)
     flows_clear(&state->holder.tickle.flows);
     flows_clear(&state->holder.aborted.flows);
     free(state);
-    context->vips[vip] = NULL;
+    context->vips[vip] = nullptr;
 }
 
 static bool has_same_addresses(struct vip_ref before, struct vip_ref after)
@@ -304,7 +305,7 @@ void preserve_reconfigure(struct preserve_context *context, const struct conf *n
     for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
         struct preserve_vip *state = context->vips[vip];
 
-        if (state == NULL)
+        if (state == nullptr)
             continue;
         if (!is_vip(next, vip, state->id)) {
             close_state(context, vip);

@@ -35,7 +35,7 @@ struct transfer_list {
     struct flows flows; /* each `owner` is an index into `owners`, or FLOW_RESET */
 };
 
-/* Returns the encoded list, which the caller frees, or NULL if out of memory. */
+/* Returns the encoded list, which the caller frees, or nullptr if out of memory. */
 uint8_t *transfer_encode(const struct transfer_list *list, size_t *ret_length);
 
 /* Returns false if the list is malformed or too large. `ret` then holds nothing to free. */
@@ -43,7 +43,7 @@ bool transfer_decode(const uint8_t *bytes, size_t length, struct transfer_list *
 
 /* An outgoing list. It is sent in chunks, and lost chunks are retransmitted (go-back-N). */
 struct transfer_out {
-    uint8_t *bytes; /* NULL if nothing is being sent */
+    uint8_t *bytes; /* nullptr if nothing is being sent */
     size_t length;
     size_t sent;
     size_t acked;
@@ -54,7 +54,7 @@ struct transfer_out {
 };
 
 struct transfer_in {
-    uint8_t *bytes; /* NULL if nothing is being received */
+    uint8_t *bytes; /* nullptr if nothing is being received */
     size_t length;
     size_t received;
     uint8_t node;

@@ -55,11 +55,11 @@ void clock_timer_set(struct clock_timer *timer, struct mono at)
     value.it_value.tv_nsec = (long)(at.ns % NS_PER_S);
     if (at.ns == 0)
         value.it_value.tv_nsec = 1; /* zero would disarm the timer */
-    (void)timerfd_settime(timer->fd, TFD_TIMER_ABSTIME, &value, NULL);
+    (void)timerfd_settime(timer->fd, TFD_TIMER_ABSTIME, &value, nullptr);
 }
 
 void clock_timer_close(struct clock_timer *timer)
 {
-    uv_close((uv_handle_t *)&timer->poll, NULL);
+    uv_close((uv_handle_t *)&timer->poll, nullptr);
     close(timer->fd);
 }

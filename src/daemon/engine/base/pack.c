@@ -18,7 +18,7 @@ static bool grow(struct pack *pack, size_t needed)
     if (capacity > PACK_BYTES_MAX)
         return false;
     char *bytes = realloc(pack->bytes, capacity);
-    if (bytes == NULL)
+    if (bytes == nullptr)
         return false;
     pack->bytes = bytes;
     pack->capacity = capacity;
@@ -48,7 +48,7 @@ void pack_init(struct pack *pack)
 void pack_free(struct pack *pack)
 {
     free(pack->bytes);
-    pack->bytes = NULL;
+    pack->bytes = nullptr;
 }
 
 /* Counts one value in the open map or array, and returns the packer. */
@@ -97,14 +97,14 @@ void pack_end(struct pack *pack)
 
 void pack_text(struct pack *pack, const char *text)
 {
-    (void)(text == NULL ? msgpack_pack_nil(next_value(pack))
-                        : msgpack_pack_str_with_body(next_value(pack), text, strlen(text)));
+    (void)(text == nullptr ? msgpack_pack_nil(next_value(pack))
+                           : msgpack_pack_str_with_body(next_value(pack), text, strlen(text)));
 }
 
 void pack_error(struct pack *pack, const char *text)
 {
     pack_map(pack);
-    if (text != NULL)
+    if (text != nullptr)
         pack_key_text(pack, "error", text);
     pack_end(pack);
 }
@@ -160,7 +160,7 @@ void pack_key_double(struct pack *pack, const char *key, double value)
 void pack_key_nil(struct pack *pack, const char *key)
 {
     pack_text(pack, key);
-    pack_text(pack, NULL);
+    pack_text(pack, nullptr);
 }
 
 void pack_key_uint_if(struct pack *pack, const char *key, bool is_known, uint64_t value)

@@ -40,10 +40,10 @@ void pack_free(struct pack *pack);
 void pack_map(struct pack *pack);
 void pack_end(struct pack *pack);
 
-/* Packs a string, or nil if `text` is NULL. */
+/* Packs a string, or nil if `text` is nullptr. */
 void pack_text(struct pack *pack, const char *text);
 
-/* Packs the refusal of a request (ipc/control.h), or the empty reply if `text` is NULL. */
+/* Packs the refusal of a request (ipc/control.h), or the empty reply if `text` is nullptr. */
 void pack_error(struct pack *pack, const char *text);
 
 /* Appends a value that is already encoded. */

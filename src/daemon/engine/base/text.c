@@ -13,7 +13,7 @@
 
 const char *text_node(const struct conf *conf, uint8_t node)
 {
-    return node == NODE_NONE ? NULL : conf->nodes[node].name;
+    return node == NODE_NONE ? nullptr : conf->nodes[node].name;
 }
 
 const char *text_user(int64_t uid, char text[static TEXT_USER_MAX])
@@ -65,12 +65,12 @@ const char *text_change_value(const struct conf *conf, enum change_type type, ui
     case CHANGE_PRESERVED:
         return preserve_role_name((enum preserve_role)value);
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *text_link_state(const struct ipc_message *link)
 {
-    return link->reason < IPC_LINK_COUNT ? ipc_links[link->reason] : NULL;
+    return link->reason < IPC_LINK_COUNT ? ipc_links[link->reason] : nullptr;
 }
 
 void text_link(const struct ipc_message *link, char text[static TEXT_MAX / 2])
@@ -87,7 +87,7 @@ void text_link(const struct ipc_message *link, char text[static TEXT_MAX / 2])
         (void)snprintf(text, TEXT_MAX / 2, "no connected network contains the VIP");
     } else {
         (void)snprintf(text, TEXT_MAX / 2, "%s is %s", link->interface,
-                       state != NULL ? state : "in an unknown state");
+                       state != nullptr ? state : "in an unknown state");
     }
 }
 
@@ -95,7 +95,7 @@ const char *text_error(int32_t error)
 {
     const char *text = strerrordesc_np(error);
 
-    return text != NULL ? text : "unknown error";
+    return text != nullptr ? text : "unknown error";
 }
 
 void text_reason(const struct change *change, const char *why, const char *detail,
@@ -112,7 +112,7 @@ void text_reason(const struct change *change, const char *why, const char *detai
 
 static const char *or_nobody(const char *name)
 {
-    return name != NULL ? name : "nobody";
+    return name != nullptr ? name : "nobody";
 }
 
 /* Returns the text that precedes the other node's name in a log line, such as " (next holder: ". */
@@ -127,16 +127,16 @@ static const char *other_node_label(const struct change *change)
     return gives_away ? " (next holder: " : " (";
 }
 
-/* Returns the other node of a change, or NULL if there is none or `why` already names it. */
+/* Returns the other node of a change, or nullptr if there is none or `why` already names it. */
 static const char *find_other_node(const struct conf *conf, const struct change *change,
                                    const char *why)
 {
     const bool has_other = change->type == CHANGE_VIP || change->type == CHANGE_VERIFIED ||
                            change->type == CHANGE_AVAILABILITY || change->type == CHANGE_CONFLICT;
-    const char *other = has_other ? text_node(conf, change->node) : NULL;
+    const char *other = has_other ? text_node(conf, change->node) : nullptr;
     const bool is_refined = strcmp(why, reason_text(change->reason)) != 0;
 
-    return other != NULL && is_refined && strstr(why, other) != NULL ? NULL : other;
+    return other != nullptr && is_refined && strstr(why, other) != nullptr ? nullptr : other;
 }
 
 const char *text_change(const struct conf *conf, const struct change *change,
@@ -162,7 +162,7 @@ const char *text_change(const struct conf *conf, const struct change *change,
         (void)buffer_append(text, TEXT_MAX, ": %s", reason);
     if (explanation.detail[0] != '\0')
         (void)buffer_append(text, TEXT_MAX, ": %s", explanation.detail);
-    if (other != NULL)
+    if (other != nullptr)
         (void)buffer_append(text, TEXT_MAX, "%s%s)", other_node_label(change), other);
     return text;
 }
@@ -181,12 +181,12 @@ struct cause_move cause_move_of(const struct change *change, uint8_t self)
 
 const struct conf_check *cause_failed_check(const struct conf *conf, const struct record *record)
 {
-    for (unsigned i = 0; record != NULL && record->failed_check != ID_NONE && i < conf->check_count;
-         i++)
+    for (unsigned i = 0;
+         record != nullptr && record->failed_check != ID_NONE && i < conf->check_count; i++)
         if (conf->checks[i].name[0] != '\0' &&
             name_id(conf->checks[i].name) == record->failed_check)
             return &conf->checks[i];
-    return NULL;
+    return nullptr;
 }
 
 bool cause_check_applies(const struct conf *conf, const struct conf_check *check, uint8_t vip)
@@ -211,7 +211,7 @@ static bool lacks_container(const struct cause *cause, const struct record_vip *
                             const struct record_vip *next)
 {
     return cause->reported == REASON_ROLE_LOST || former->service == ID_NONE ||
-           (next != NULL && next->service != ID_NONE && next->service != former->service);
+           (next != nullptr && next->service != ID_NONE && next->service != former->service);
 }
 
 /* Explains why a VIP moved away from a live node, using that node's record. Leaves `cause`
@@ -224,11 +224,11 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
     const struct record_vip *next = find_record_vip(move->to_record, name_id(conf->vips[vip].name));
     const struct conf_check *check = cause_failed_check(conf, record);
     const char *name = conf->nodes[move->from].name;
-    const bool has_check = check != NULL && cause_check_applies(conf, check, vip);
+    const bool has_check = check != nullptr && cause_check_applies(conf, check, vip);
 
-    if (record != NULL && (record->flags & RECORD_LEAVING) != 0) {
+    if (record != nullptr && (record->flags & RECORD_LEAVING) != 0) {
         set_cause(cause, REASON_HOLDER_LEFT, "%s shut down cleanly", name);
-    } else if (record == NULL || former == NULL) {
+    } else if (record == nullptr || former == nullptr) {
         return;
     } else if (conf->vips[vip].pool != 0 && !(has_check && check->role) &&
                lacks_container(cause, former, next)) {
@@ -245,20 +245,20 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
             set_cause(cause, REASON_CHECK_FAILED, "check %s failed on %s", check->name, name);
         else
             set_cause(cause, REASON_HOLDER_UNHEALTHY, "%s is unhealthy", name);
-    } else if (next != NULL && next->shortfall < former->shortfall &&
+    } else if (next != nullptr && next->shortfall < former->shortfall &&
                former->shortfall != SHORTFALL_UNTESTED) {
         set_cause(cause, REASON_BETTER_CONTAINER, "the container on %s %s", name,
                   (former->shortfall & SHORTFALL_CRASH_LOOP) != 0 ? "keeps exiting"
                   : former->shortfall == SHORTFALL_DOUBTFUL       ? "has just crashed"
                                                                   : "answers on fewer ports");
-    } else if (next != NULL && (next->take & TAKE_OWN) != 0) {
+    } else if (next != nullptr && (next->take & TAKE_OWN) != 0) {
         set_cause(cause, REASON_TAKEN, "an operator took the VIP to %s",
                   conf->nodes[move->to].name);
     } else if (former->ready == VIP_READY_NO) {
         set_cause(cause, REASON_HOLDER_NOT_READY, "%s can no longer hold the VIP", name);
-    } else if (next != NULL && next->priority == former->priority && conf->spread) {
+    } else if (next != nullptr && next->priority == former->priority && conf->spread) {
         set_cause(cause, REASON_SPREAD, "%s had more than its share of the VIPs", name);
-    } else if (next == NULL || next->priority <= former->priority) {
+    } else if (next == nullptr || next->priority <= former->priority) {
         return;
     } else if (has_check && check->weight < 0 &&
                former->priority - check->weight >= next->priority) {

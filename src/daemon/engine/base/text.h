@@ -13,7 +13,7 @@
 /* Buffer size for the functions below. */
 #define TEXT_MAX 512
 
-/* Returns the node's name, or NULL for NODE_NONE. */
+/* Returns the node's name, or nullptr for NODE_NONE. */
 const char *text_node(const struct conf *conf, uint8_t node);
 
 #define TEXT_USER_MAX 32
@@ -24,16 +24,17 @@ const char *text_user(int64_t uid, char text[static TEXT_USER_MAX]);
 /* Returns the `kind` of an event, such as "state" or "holder". */
 const char *text_change_kind(enum change_type type);
 
-/* Returns a change's `from` or `to` as text: a state, a node's name, or NULL. */
+/* Returns a change's `from` or `to` as text: a state, a node's name, or nullptr. */
 const char *text_change_value(const struct conf *conf, enum change_type type, uint8_t value);
 
-/* Returns the state in an IPC_LINK, such as "no carrier"; NULL before the keeper's first report. */
+/* Returns the state in an IPC_LINK, such as "no carrier"; nullptr before the keeper's first report.
+ */
 const char *text_link_state(const struct ipc_message *link);
 
 /* Describes the state of an interface, such as "eth0 is a port of br0". */
 void text_link(const struct ipc_message *link, char text[static TEXT_MAX / 2]);
 
-/* Returns the description of an errno value; never NULL. */
+/* Returns the description of an errno value; never nullptr. */
 const char *text_error(int32_t error);
 
 /* Joins `why` and `detail`. An empty `detail` is replaced by the change's error or MAC address. */
@@ -58,7 +59,7 @@ struct cause {
     char text[CAUSE_TEXT];
 };
 
-/* The former and the next holder (or NODE_NONE), and their records (or NULL). */
+/* The former and the next holder (or NODE_NONE), and their records (or nullptr). */
 struct cause_move {
     uint8_t from;
     uint8_t to;
@@ -73,7 +74,7 @@ struct cause_move cause_move_of(const struct change *change, uint8_t self);
 struct cause cause_find(const struct conf *conf, const struct change *change,
                         const struct cause_move *move);
 
-/* Returns the check that the record reports as failed, or NULL if it is not configured here. */
+/* Returns the check that the record reports as failed, or nullptr if it is not configured here. */
 const struct conf_check *cause_failed_check(const struct conf *conf, const struct record *record);
 
 /* Returns true if the check applies to the VIP, or to another VIP of its group. */

@@ -55,7 +55,7 @@ static bool is_in_service(const struct engine *engine, uint8_t node)
 {
     const struct node_view view = engine_node(engine, node);
 
-    return view.record != NULL && (view.record->flags & RECORD_DRAINED) == 0 &&
+    return view.record != nullptr && (view.record->flags & RECORD_DRAINED) == 0 &&
            (view.state != MEMBER_LEFT || view.crashed);
 }
 

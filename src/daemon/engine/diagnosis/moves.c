@@ -19,8 +19,8 @@ static bool was_requested(const struct engine *engine, const struct change *chan
         return false;
     if (change->to != NODE_NONE && change->to == engine_vip(engine, change->vip).taker)
         return true;
-    return former.state == MEMBER_LEFT || (entry != NULL && entry->drained != 0) ||
-           (former.record != NULL &&
+    return former.state == MEMBER_LEFT || (entry != nullptr && entry->drained != 0) ||
+           (former.record != nullptr &&
             (former.record->flags & (RECORD_LEAVING | RECORD_DRAINED)) != 0);
 }
 
@@ -162,7 +162,7 @@ static void resolve_doubts(struct engine *engine, uint8_t node, const struct rec
         const struct record_vip *entry = find_record_vip(record, engine->core_config.vips[vip].id);
 
         symptoms_resolve_doubt(&engine->diagnosis.symptoms, vip, node,
-                               entry != NULL && entry->state == VIP_HOLDING);
+                               entry != nullptr && entry->state == VIP_HOLDING);
     }
 }
 

@@ -134,7 +134,7 @@ void symptoms_sample(struct symptoms *symptoms, const struct wire *wire, const s
         node->ended = wire->peers[n].ended;
         sample_loss(node, wire_loss_permille(wire, n), now);
         core_view_node(core, n, now, &view);
-        track_condition(&node->drained, view.record != NULL && is_drained(view.record), now);
+        track_condition(&node->drained, view.record != nullptr && is_drained(view.record), now);
     }
     stamp_if_increased(&symptoms->unknown_senders, wire->drops[DROP_SENDER],
                        &symptoms->unknown_sender, now);

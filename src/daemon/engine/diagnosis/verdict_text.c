@@ -63,7 +63,7 @@ static void say_unhealthy(const struct writer *out, uint64_t nodes)
     const struct conf_check *check = subject->check;
     const struct names names = name_nodes(subject->conf, nodes);
 
-    if (check != NULL)
+    if (check != nullptr)
         append(out->text, "check %s fails on %s", check->name, names.text);
     else if (subject->has_restarted)
         append(out->text, "service %s has restarted twice or more on %s, and is not yet stable",
@@ -82,7 +82,7 @@ static const char *where_else(const struct writer *out)
 static void say_no_role(const struct writer *out)
 {
     const struct conf *conf = out->subject->conf;
-    const char *name = NULL;
+    const char *name = nullptr;
     unsigned count = 0;
 
     for (unsigned i = 0; i < conf->check_count; i++) {
@@ -204,14 +204,14 @@ static void say_cause(const struct writer *out, enum verdict_cause cause)
     const uint64_t nodes = out->finding->nodes[cause];
     const char *one = phrases[cause].of_one;
 
-    if (phrases[cause].say != NULL)
+    if (phrases[cause].say != nullptr)
         phrases[cause].say(out, nodes);
-    else if (phrases[cause].say_of_vip != NULL)
+    else if (phrases[cause].say_of_vip != nullptr)
         phrases[cause].say_of_vip(out);
-    else if (one != NULL)
+    else if (one != nullptr)
         say_of(out, nodes, one,
-               phrases[cause].of_several != NULL ? phrases[cause].of_several : one);
-    else if (phrases[cause].of_self != NULL)
+               phrases[cause].of_several != nullptr ? phrases[cause].of_several : one);
+    else if (phrases[cause].of_self != nullptr)
         append(out->text, "%s %s", subject->conf->nodes[subject->self].name,
                phrases[cause].of_self);
     else

@@ -9,7 +9,7 @@
 
 struct verdict_subject {
     const struct conf *conf;
-    const struct conf_check *check; /* the check that fails on the unhealthy nodes, or NULL */
+    const struct conf_check *check; /* the check that fails on the unhealthy nodes, or nullptr */
     bool has_restarted;             /* their containers have yet to outlast a crash loop */
     uint8_t self;
     uint8_t vip;

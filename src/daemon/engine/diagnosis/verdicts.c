@@ -92,7 +92,7 @@ static bool have_restarted(const struct engine *engine, uint8_t vip, uint64_t no
         const struct record_vip *entry =
             find_record_vip(engine_node(engine, node).record, engine->core_config.vips[vip].id);
 
-        if (entry == NULL || entry->shortfall < SHORTFALL_CRASH_LOOP ||
+        if (entry == nullptr || entry->shortfall < SHORTFALL_CRASH_LOOP ||
             entry->shortfall == SHORTFALL_REFUSING)
             return false;
     }
@@ -106,7 +106,7 @@ static void describe(struct engine *engine, uint8_t vip, const struct finding *f
     const uint8_t check = find_failed_check(engine, vip, finding->nodes[CAUSE_UNHEALTHY]);
     const struct verdict_subject subject = {
         .conf = &engine->conf,
-        .check = check != VERDICT_NO_CHECK ? &engine->conf.checks[check] : NULL,
+        .check = check != VERDICT_NO_CHECK ? &engine->conf.checks[check] : nullptr,
         .has_restarted = have_restarted(engine, vip, finding->nodes[CAUSE_UNHEALTHY]),
         .self = engine->core_config.self,
         .vip = vip,

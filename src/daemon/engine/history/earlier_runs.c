@@ -20,12 +20,12 @@ static const char *find_field(struct cursor cursor, const char *key, char ret[st
         const size_t length = head.kind == CURSOR_STRING ? (size_t)head.number : 0;
         const uint8_t *text = cursor_consume(&cursor, length);
 
-        if (is_wanted && text != NULL && length < FIELD_MAX) {
+        if (is_wanted && text != nullptr && length < FIELD_MAX) {
             memcpy(ret, text, length);
             ret[length] = '\0';
         }
-        is_wanted =
-            i % 2 == 0 && text != NULL && length == strlen(key) && memcmp(text, key, length) == 0;
+        is_wanted = i % 2 == 0 && text != nullptr && length == strlen(key) &&
+                    memcmp(text, key, length) == 0;
     }
     return ret;
 }

@@ -22,9 +22,9 @@ struct events_fields events_fields(const struct change *change, const struct con
 
     return (struct events_fields){
         .kind = text_change_kind(change->type),
-        .vip = has_vip ? conf->vips[change->vip].name : NULL,
-        .node = has_node ? text_node(conf, change->node) : NULL,
-        .check = is_check ? conf->checks[change->check].name : NULL,
+        .vip = has_vip ? conf->vips[change->vip].name : nullptr,
+        .node = has_node ? text_node(conf, change->node) : nullptr,
+        .check = is_check ? conf->checks[change->check].name : nullptr,
         .from = text_change_value(conf, change->type, change->from),
         .to = text_change_value(conf, change->type, change->to),
         .reason = reason_text(change->reason),
@@ -57,11 +57,11 @@ void events_pack_entry(const struct events_entry *entry, const struct conf *conf
     struct events_fields fields = events_fields(change, conf);
     const bool has_holder_mac = !sodium_is_zero(change->holder_mac, sizeof change->holder_mac);
 
-    fields.detail = entry->detail[0] != '\0' ? entry->detail : NULL;
-    fields.error = change->error != 0 ? text_error(change->error) : NULL;
-    fields.mac = reason_has_mac(change->reason) ? CONF_MAC_STRING(change->mac) : NULL;
-    fields.holder_mac = has_holder_mac ? CONF_MAC_STRING(change->holder_mac) : NULL;
-    if (entry->cause != NULL) {
+    fields.detail = entry->detail[0] != '\0' ? entry->detail : nullptr;
+    fields.error = change->error != 0 ? text_error(change->error) : nullptr;
+    fields.mac = reason_has_mac(change->reason) ? CONF_MAC_STRING(change->mac) : nullptr;
+    fields.holder_mac = has_holder_mac ? CONF_MAC_STRING(change->holder_mac) : nullptr;
+    if (entry->cause != nullptr) {
         fields.reason = entry->cause->text;
         fields.reason_code = reason_code(entry->cause->reason);
     }
@@ -124,7 +124,7 @@ void events_restore(struct events *events, const char *event, size_t length)
 const char *events_unsent(const struct events *events, size_t *ret_length)
 {
     if (events->sent_bytes == events->length)
-        return NULL;
+        return nullptr;
     *ret_length = length_at(events, events->sent_bytes);
     return events->bytes + events->sent_bytes + HEAD_BYTES;
 }

@@ -17,11 +17,11 @@
 struct events_entry {
     int64_t wall_ms; /* since the Unix epoch */
     struct change change;
-    const struct cause *cause;      /* NULL: use the reason in `change` */
+    const struct cause *cause;      /* nullptr: use the reason in `change` */
     char detail[EVENTS_DETAIL_MAX]; /* a check's output, or an interface's fault */
 };
 
-/* The text fields of an event; NULL if not applicable. Names point into the configuration. */
+/* The text fields of an event; nullptr if not applicable. Names point into the configuration. */
 struct events_fields {
     const char *kind;
     const char *vip;
@@ -58,7 +58,7 @@ void events_add(struct events *events, const struct pack *event);
 /* Adds an event from an earlier run. Such events must be added oldest first. */
 void events_restore(struct events *events, const char *event, size_t length);
 
-/* Returns the oldest event that has not been sent to the state process, or NULL. */
+/* Returns the oldest event that has not been sent to the state process, or nullptr. */
 const char *events_unsent(const struct events *events, size_t *ret_length);
 void events_mark_sent(struct events *events);
 

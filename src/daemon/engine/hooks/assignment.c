@@ -250,14 +250,14 @@ static const char *detail_of(const struct assignment *assignment)
 
 const char *assignment_move_error(const struct assignment *assignment)
 {
-    return assignment->state == ASSIGNED_NO ? detail_of(assignment) : NULL;
+    return assignment->state == ASSIGNED_NO ? detail_of(assignment) : nullptr;
 }
 
 const char *assignment_lookup_error(const struct assignment *assignment)
 {
     return assignment->state == ASSIGNED_YES && assignment->failures >= FAILURES_TO_REPORT
                ? detail_of(assignment)
-               : NULL;
+               : nullptr;
 }
 
 const char *assignment_status(const struct assignment *assignment, const struct vip_view *view)
@@ -267,7 +267,7 @@ const char *assignment_status(const struct assignment *assignment, const struct 
                            (assignment->subject.is_cloud && state != ASSIGNED_UNKNOWN);
 
     if (view->holder == NODE_NONE || !is_needed)
-        return NULL;
+        return nullptr;
     /* A trimmed record does not report the assignment, but a reply to a ping proves the move. */
     return assigned_name(state == ASSIGNED_UNKNOWN && view->verified != 0 ? ASSIGNED_YES : state);
 }

@@ -75,12 +75,12 @@ struct mono assignment_due(const struct assignment *assignment);
 /* Records that the due call is being made, and returns a readable reason for it. */
 const char *assignment_begin_call(struct assignment *assignment, struct mono now);
 
-/* Returns why the addresses are not assigned to this node, or NULL. */
+/* Returns why the addresses are not assigned to this node, or nullptr. */
 const char *assignment_move_error(const struct assignment *assignment);
 
-/* Returns why the lookups keep failing while the addresses were last seen here, or NULL. */
+/* Returns why the lookups keep failing while the addresses were last seen here, or nullptr. */
 const char *assignment_lookup_error(const struct assignment *assignment);
 
 /* Returns the name of the assignment state on the VIP's holder, which may be another node. Returns
- * NULL if there is no holder, or if the VIP does not appear to need an assignment. */
+ * nullptr if there is no holder, or if the VIP does not appear to need an assignment. */
 const char *assignment_status(const struct assignment *assignment, const struct vip_view *view);

@@ -84,7 +84,7 @@ static void call_for_check(struct engine *engine, const struct change *change, c
     struct ipc_hook_call *call = hook_event_of_change(change, &engine->conf, NODE_NONE, reason);
     const bool is_first_pass = !note_check(engine, change);
 
-    if (call != NULL) {
+    if (call != nullptr) {
         /* A role check fails on all nodes but one, and the move that it causes is reported. */
         call->is_routine = is_first_pass || (engine->conf.checks[change->check].role &&
                                              !engine->inputs.checks[change->check].is_error);
@@ -98,7 +98,7 @@ static struct ipc_hook_call *describe_change(const struct engine *engine,
     const struct vip_view view = engine_vip(engine, change->vip);
     struct ipc_hook_call *call = hook_event_of_change(change, &engine->conf, view.holder, reason);
 
-    if (call != NULL) {
+    if (call != nullptr) {
         call->is_routine = is_routine(engine, change, (enum ipc_hook_event)call->event);
         ipc_text_set(call->service, sizeof call->service,
                      service_of(engine, change->vip, view.state == VIP_HOLDING));
@@ -114,7 +114,7 @@ static void call_for_vip(struct engine *engine, const struct change *change, con
     const bool has_hook = engine->conf.hook.count > 0;
     struct ipc_hook_call *call = describe_change(engine, change, reason);
 
-    if (call == NULL)
+    if (call == nullptr)
         return;
     if (has_hook && call->event == IPC_EVENT_HOLDING) {
         assignment_begin(&engine->hooks.assignments[change->vip],
@@ -253,7 +253,7 @@ static bool call_for_node(struct engine *engine, enum ipc_hook_event event, cons
     const struct vip_view view = engine_vip(engine, vip);
     struct ipc_hook_call *call = hook_event_of_node(event, &engine->conf, vip, &view);
 
-    if (call == NULL)
+    if (call == nullptr)
         return false;
     ipc_text_set(call->peer, sizeof call->peer, node);
     ipc_text_set(call->reason, sizeof call->reason, reason);
@@ -302,8 +302,8 @@ void hook_calls_absences(struct engine *engine)
         return;
     EACH_BIT (node, conf_nodes(&engine->conf))
         note_member(engine, node);
-    while (is_reporter(engine) &&
-           (lost = absences_next_lost(&engine->hooks.absences, &engine->conf, clock_now())) != NULL)
+    while (is_reporter(engine) && (lost = absences_next_lost(&engine->hooks.absences, &engine->conf,
+                                                             clock_now())) != nullptr)
         call_for_loss(engine, lost);
 }
 

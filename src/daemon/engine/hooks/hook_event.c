@@ -72,11 +72,11 @@ struct ipc_hook_call *hook_event_of_change(const struct change *change, const st
     unsigned event = event_of(change);
     struct ipc_hook_call *call =
         event == 0
-            ? NULL
+            ? nullptr
             : calloc(1, ipc_hook_call_size(is_check ? 0 : conf->vips[change->vip].address_count));
 
-    if (call == NULL)
-        return NULL;
+    if (call == nullptr)
+        return nullptr;
     call->event = (uint16_t)event;
     ipc_text_set(call->state, sizeof call->state, state);
     ipc_text_set(call->reason, sizeof call->reason, reason);
@@ -92,7 +92,7 @@ struct ipc_hook_call *hook_event_of_node(enum ipc_hook_event event, const struct
 {
     struct ipc_hook_call *call = calloc(1, ipc_hook_call_size(conf->vips[vip].address_count));
 
-    if (call != NULL) {
+    if (call != nullptr) {
         call->event = (uint16_t)event;
         ipc_text_set(call->state, sizeof call->state,
                      vip_state_name(view->state == VIP_HOLDING ? VIP_HOLDING : VIP_STANDBY));
@@ -106,7 +106,7 @@ static struct absence *find_absence(struct absences *absences, uint32_t id)
     for (unsigned i = 0; i < NODES_MAX; i++)
         if (absences->items[i].id == id)
             return &absences->items[i];
-    return NULL;
+    return nullptr;
 }
 
 /* Returns a free entry (its `since` is 0), or else the oldest one. */
@@ -127,13 +127,13 @@ bool absences_note(struct absences *absences, const char *name, enum member_stat
     struct absence *absence = find_absence(absences, id);
 
     if (state == MEMBER_ALIVE || state == MEMBER_SUSPECT) {
-        const bool is_back = absence != NULL && absence->is_lost;
+        const bool is_back = absence != nullptr && absence->is_lost;
 
-        if (absence != NULL)
+        if (absence != nullptr)
             *absence = (struct absence){.id = ID_NONE};
         return is_back;
     }
-    if (absence == NULL) {
+    if (absence == nullptr) {
         absence = make_room(absences);
         *absence = (struct absence){.id = id, .state = state, .since = now};
         (void)snprintf(absence->name, sizeof absence->name, "%s", name);
@@ -145,7 +145,7 @@ void absences_note_renamed(struct absences *absences, const char *name)
 {
     struct absence *absence = find_absence(absences, name_id(name));
 
-    if (absence != NULL)
+    if (absence != nullptr)
         absence->state = MEMBER_LEFT;
 }
 
@@ -166,5 +166,5 @@ const struct absence *absences_next_lost(struct absences *absences, const struct
         if (mono_elapsed(now, absence->since) < absence_delay_ns(conf) + ABSENCE_HANDOVER_NS)
             return absence;
     }
-    return NULL;
+    return nullptr;
 }

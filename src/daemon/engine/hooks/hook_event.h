@@ -8,12 +8,12 @@
 #include "diagnosis/failures.h"
 #include "ipc/checker.h"
 
-/* Returns the hook event for `change`, which the caller frees; NULL if the change has none or
+/* Returns the hook event for `change`, which the caller frees; nullptr if the change has none or
  * allocation fails. `holder` is the current holder, and is ignored for a check. */
 struct ipc_hook_call *hook_event_of_change(const struct change *change, const struct conf *conf,
                                            uint8_t holder, const char *reason);
 
-/* Returns a hook event that concerns no VIP, or NULL. The caller fills in `peer` and
+/* Returns a hook event that concerns no VIP, or nullptr. The caller fills in `peer` and
  * `reason`. The event also describes a VIP, because a hook may act on the VIP's state without
  * checking the event type. */
 struct ipc_hook_call *hook_event_of_node(enum ipc_hook_event event, const struct conf *conf,
@@ -43,7 +43,7 @@ bool absences_note(struct absences *absences, const char *name, enum member_stat
 /* Records that the host of an absent node is alive under another name. */
 void absences_note_renamed(struct absences *absences, const char *name);
 
-/* Returns the next absent node to report as lost, or NULL. A node that was shut down and is no
+/* Returns the next absent node to report as lost, or nullptr. A node that was shut down and is no
  * longer in `conf` was removed on purpose, and is not reported. Call it only while this node
  * is responsible for reporting. */
 const struct absence *absences_next_lost(struct absences *absences, const struct conf *conf,

@@ -34,7 +34,7 @@ void hook_calls_change(struct engine *engine, const struct change *change,
                        const struct cause *cause, const char *detail);
 
 /* Returns the call that the hook would get for a change of a VIP's state, with the VIP's current
- * reason. The caller frees it. NULL: the change has no event, or there is no memory. */
+ * reason. The caller frees it. nullptr: the change has no event, or there is no memory. */
 struct ipc_hook_call *hook_calls_describe(const struct engine *engine, const struct change *change);
 
 /* Calls the hook for nodes that were lost or have returned. Call every second. */

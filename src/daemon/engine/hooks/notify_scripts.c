@@ -114,9 +114,9 @@ static void run_scripts(struct engine *engine, uint8_t vip, enum conf_notify_whe
         struct ipc_hook_call *call =
             conf_notify_is_for(&engine->conf.notifies[section->notify_first + i], state)
                 ? hook_calls_describe(engine, &change)
-                : NULL;
+                : nullptr;
 
-        if (call == NULL)
+        if (call == nullptr)
             continue;
         call->event = IPC_EVENT_NOTIFY;
         call->notify = (struct ipc_notify){

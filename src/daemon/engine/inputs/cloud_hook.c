@@ -76,7 +76,7 @@ static void call_due_hook(struct engine *engine, struct mono now)
     struct ipc_hook_call *call =
         hook_event_of_change(&reassert, &engine->conf, engine->core_config.self,
                              assignment_begin_call(&engine->hooks.assignments[reassert.vip], now));
-    if (call != NULL) {
+    if (call != nullptr) {
         call->is_routine = 1;
         checker_link_send(&engine->links.checker, call);
     }

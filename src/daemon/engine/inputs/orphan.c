@@ -110,7 +110,7 @@ int orphan_open(struct engine *engine, int fd)
 void orphan_close(struct engine *engine)
 {
     if (engine->inputs.expiry_fd >= 0)
-        uv_close((uv_handle_t *)&engine->inputs.expiry, NULL);
+        uv_close((uv_handle_t *)&engine->inputs.expiry, nullptr);
 }
 
 void orphan_watch(struct engine *engine)

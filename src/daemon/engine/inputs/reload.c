@@ -68,7 +68,7 @@ static void feed_retire(struct engine *engine, uint64_t vips)
     step_feed(engine, &event);
 }
 
-/* Returns why this reload may not change the set of voters yet [SPEC R103], or NULL. */
+/* Returns why this reload may not change the set of voters yet [SPEC R103], or nullptr. */
 static const char *find_voter_obstacle(const struct engine *engine, const struct ipc_setup *setup)
 {
     struct core_config next;
@@ -76,7 +76,7 @@ static const char *find_voter_obstacle(const struct engine *engine, const struct
     convert_to_core(&setup->conf, setup->self, &next);
     switch (engine->running ? core_may_change_voters(engine->core, &next) : VOTERS_ALLOWED) {
     case VOTERS_ALLOWED:
-        return NULL;
+        return nullptr;
     case VOTERS_CHANGING:
         return "mode quorum allows one change of voters at a time, and the last one is not "
                "complete: apply it on every node, wait one lease and retry, or revert it";
@@ -88,7 +88,7 @@ static const char *find_voter_obstacle(const struct engine *engine, const struct
                "running configuration nor the new one: update that node first ('vipgossip status' "
                "names it), then retry";
     }
-    return NULL;
+    return nullptr;
 }
 
 void reload_on_configuration(void *arg, const struct ipc_reload *from)
@@ -103,7 +103,7 @@ void reload_on_configuration(void *arg, const struct ipc_reload *from)
         return;
     }
     const char *obstacle = find_voter_obstacle(engine, &from->setup);
-    if (obstacle != NULL) {
+    if (obstacle != nullptr) {
         refuse_offer(engine, from->sequence, obstacle);
         return;
     }

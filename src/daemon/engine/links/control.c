@@ -39,7 +39,7 @@ enum request request_parse(const char *bytes, size_t length, char *ret_name)
     const char *end = memchr(bytes, '\n', (size_t)span_min(length, CONTROL_REQUEST_MAX));
 
     ret_name[0] = '\0';
-    if (end == NULL)
+    if (end == nullptr)
         return length < CONTROL_REQUEST_MAX ? REQUEST_PARTIAL : REQUEST_UNKNOWN;
     for (size_t i = 0; i < ARRAY_SIZE(requests); i++) {
         const size_t word_length = strlen(requests[i].line);
@@ -98,7 +98,7 @@ static void close_client(struct control_client *client)
 
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
         if (control->clients[i] == client)
-            control->clients[i] = NULL;
+            control->clients[i] = nullptr;
     if (!uv_is_closing((uv_handle_t *)&client->pipe)) {
         uv_close((uv_handle_t *)&client->pipe, on_handle_closed);
         uv_close((uv_handle_t *)&client->timeout, on_handle_closed);
@@ -123,12 +123,12 @@ static void on_written(uv_write_t *request, int status)
 static void send_bytes(struct control_client *client, const struct pack *pack)
 {
     uv_stream_t *stream = (uv_stream_t *)&client->pipe;
-    struct control_write *write = NULL;
+    struct control_write *write = nullptr;
     uv_buf_t buffer;
 
     if (!pack->failed && uv_stream_get_write_queue_size(stream) + pack->length <= PACK_BYTES_MAX)
         write = malloc(sizeof *write + pack->length);
-    if (write == NULL) {
+    if (write == nullptr) {
         close_client(client);
         return;
     }
@@ -174,19 +174,19 @@ static bool is_evictable(const struct control_client *client)
  * does not. Evicts an idle client if necessary. */
 static bool make_room(struct control *control, bool follows)
 {
-    struct control_client *idle = NULL;
+    struct control_client *idle = nullptr;
     unsigned count = 0;
 
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
         struct control_client *client = control->clients[i];
 
-        if (client == NULL || is_follower(client) != follows)
+        if (client == nullptr || is_follower(client) != follows)
             continue;
         count++;
-        if (is_evictable(client) && (idle == NULL || client->since_ms < idle->since_ms))
+        if (is_evictable(client) && (idle == nullptr || client->since_ms < idle->since_ms))
             idle = client;
     }
-    if (count >= CONTROL_SLOTS_MAX && idle != NULL) {
+    if (count >= CONTROL_SLOTS_MAX && idle != nullptr) {
         close_client(idle);
         count--;
     }
@@ -244,7 +244,7 @@ static void stop_counting(uv_timer_t *timeout)
 
 static bool is_counting(const struct control_client *client)
 {
-    return client != NULL && client->state == CLIENT_COUNTING;
+    return client != nullptr && client->state == CLIENT_COUNTING;
 }
 
 /* Starts counting connections, unless a count is already running. Returns false if that is not
@@ -308,8 +308,8 @@ static struct control_client *new_client(struct control *control)
 {
     struct control_client *client = calloc(1, sizeof *client);
 
-    if (client == NULL)
-        return NULL;
+    if (client == nullptr)
+        return nullptr;
     client->control = control;
     client->since_ms = uv_now(control->listener.loop);
     client->handles = 2;
@@ -326,7 +326,7 @@ static void add_client(struct control *control, struct control_client *client)
 {
     unsigned i = 0;
 
-    while (control->clients[i] != NULL)
+    while (control->clients[i] != nullptr)
         i++;
     control->clients[i] = client;
 }
@@ -346,9 +346,9 @@ static void admit(struct control *control, int fd)
 {
     struct control_client *client = new_client(control);
 
-    if (client == NULL || uv_pipe_open(&client->pipe, fd) != 0) {
+    if (client == nullptr || uv_pipe_open(&client->pipe, fd) != 0) {
         (void)close(fd);
-        if (client != NULL)
+        if (client != nullptr)
             close_client(client);
         return;
     }
@@ -369,7 +369,7 @@ static void resume_accepting(uv_timer_t *timer);
 static void on_connection(uv_poll_t *poll, int status, int events)
 {
     struct control *control = poll->data;
-    const int fd = accept4(control->fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+    const int fd = accept4(control->fd, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
     (void)status;
     (void)events;
@@ -412,7 +412,7 @@ int control_open(struct control *control, uv_loop_t *loop, int fd,
 bool control_is_followed(const struct control *control)
 {
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
-        if (control->clients[i] != NULL && is_follower(control->clients[i]))
+        if (control->clients[i] != nullptr && is_follower(control->clients[i]))
             return true;
     return false;
 }
@@ -422,7 +422,7 @@ void control_publish(struct control *control, const struct pack *pack)
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++) {
         struct control_client *client = control->clients[i];
 
-        if (client != NULL && is_follower(client))
+        if (client != nullptr && is_follower(client))
             send_bytes(client, pack);
     }
 }
@@ -430,16 +430,16 @@ void control_publish(struct control *control, const struct pack *pack)
 void control_stop_listening(struct control *control)
 {
     if (!uv_is_closing((uv_handle_t *)&control->listener)) {
-        uv_close((uv_handle_t *)&control->poll, NULL);
-        uv_close((uv_handle_t *)&control->pause, NULL);
-        uv_close((uv_handle_t *)&control->listener, NULL);
+        uv_close((uv_handle_t *)&control->poll, nullptr);
+        uv_close((uv_handle_t *)&control->pause, nullptr);
+        uv_close((uv_handle_t *)&control->listener, nullptr);
     }
 }
 
 static bool has_pending_reply(const struct control *control)
 {
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
-        if (control->clients[i] != NULL && !is_follower(control->clients[i]))
+        if (control->clients[i] != nullptr && !is_follower(control->clients[i]))
             return true;
     return false;
 }
@@ -453,7 +453,7 @@ void control_finish(struct control *control)
     control_end_count(control);
     uv_update_time(loop);
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
-        if (control->clients[i] != NULL)
+        if (control->clients[i] != nullptr)
             (void)uv_timer_start(&control->clients[i]->timeout, on_timeout, CONTROL_FINISH_MS, 0);
     while (has_pending_reply(control))
         (void)uv_run(loop, UV_RUN_ONCE);
@@ -462,7 +462,7 @@ void control_finish(struct control *control)
 void control_close(struct control *control)
 {
     for (unsigned i = 0; i < CONTROL_CLIENTS_MAX; i++)
-        if (control->clients[i] != NULL)
+        if (control->clients[i] != nullptr)
             close_client(control->clients[i]);
     control_stop_listening(control);
 }

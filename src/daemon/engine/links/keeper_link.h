@@ -22,7 +22,7 @@ struct keeper_link_handlers {
     void (*gone)(void *arg, const char *why);
     /* Builds the last will for one node, at the moment when it can be sent. */
     void (*will)(void *arg, uint8_t node, struct ipc_will *ret);
-    /* Receives a datagram that the keeper captured ahead of the firewall. May be NULL. */
+    /* Receives a datagram that the keeper captured ahead of the firewall. May be nullptr. */
     void (*overheard)(void *arg, const uint8_t *bytes, size_t length);
     void *arg;
 };

@@ -37,7 +37,7 @@ void state_link_send_events(struct state_link *link)
     size_t length;
     const char *event;
 
-    while ((event = events_unsent(&link->history->events, &length)) != NULL &&
+    while ((event = events_unsent(&link->history->events, &length)) != nullptr &&
            send_event(link, event, length))
         events_mark_sent(&link->history->events);
 }
@@ -190,7 +190,7 @@ void state_link_close(struct state_link *link)
         send_drain(link);
     send_epoch(link);
     send_members(link);
-    uv_close((uv_handle_t *)&link->save_timer, NULL);
+    uv_close((uv_handle_t *)&link->save_timer, nullptr);
     channel_close(&link->events_channel);
     channel_close(&link->files_channel);
 }

@@ -136,7 +136,7 @@ static void drain_errors(struct udp_socket *self)
         if (recvmsg(self->fd, &message, MSG_ERRQUEUE | MSG_DONTWAIT) < 0)
             return;
         peer = paths_peer(&self->udp->paths, &to);
-        for (header = CMSG_FIRSTHDR(&message); header != NULL && peer >= 0;
+        for (header = CMSG_FIRSTHDR(&message); header != nullptr && peer >= 0;
              header = CMSG_NXTHDR(&message, header)) {
             enum udp_refusal why = refusal_of(header);
 
@@ -150,12 +150,12 @@ static void drain_errors(struct udp_socket *self)
 static unsigned receive_batch(struct udp_socket *self)
 {
     struct udp *udp = self->udp;
-    int count = recvmmsg(self->fd, udp->messages, UDP_BATCH, MSG_DONTWAIT, NULL);
+    int count = recvmmsg(self->fd, udp->messages, UDP_BATCH, MSG_DONTWAIT, nullptr);
 
     if (count < 0 && errno != EAGAIN) {
         /* A pending ICMP error is returned once, instead of the data. */
         drain_errors(self);
-        count = recvmmsg(self->fd, udp->messages, UDP_BATCH, MSG_DONTWAIT, NULL);
+        count = recvmmsg(self->fd, udp->messages, UDP_BATCH, MSG_DONTWAIT, nullptr);
         if (count < 0 && errno != EAGAIN)
             udp->counters.receive_errors++;
     }

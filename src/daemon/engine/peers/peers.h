@@ -54,7 +54,7 @@ void peering_on_link(struct engine *engine);
 void peering_on_seeds(void *arg, const struct ipc_seeds *seeds);
 void peering_on_swarm(struct engine *engine, const struct ipc_swarm *swarm);
 
-/* Removes a node that has joined by discovery. Returns NULL or a refusal. */
+/* Removes a node that has joined by discovery. Returns nullptr or a refusal. */
 const char *peering_forget(struct engine *engine, const char *name);
 
 /* Reports to the parent and the state process whether this node may use its name [SPEC J20, J21].

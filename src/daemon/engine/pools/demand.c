@@ -23,7 +23,7 @@ void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_s
     struct pool_address *address = &engine->pools.addresses[vip];
     struct last_tenant *last = &address->last;
 
-    if (service->tenant != NULL)
+    if (service->tenant != nullptr)
         *last = (struct last_tenant){.tenant = *service->tenant,
                                      .node_id = engine->core_config.nodes[service->node].id};
     else if (last->missed_s == 0 && is_away(engine, last->node_id))
@@ -33,9 +33,9 @@ void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_s
     const struct demand demand = demand_find(engine, vip);
 
     /* A request for the address of a node or gateway is a mistake in a label, and no outage. */
-    address->is_wanted = demand.name != NULL &&
+    address->is_wanted = demand.name != nullptr &&
                          inventories_find_mistake(&engine->pools.inventories, IPC_MISTAKE_RESERVED,
-                                                  engine->conf.vips[vip].name) == NULL;
+                                                  engine->conf.vips[vip].name) == nullptr;
     address->is_starting = demand.is_starting;
     engine->has_changed = true;
 }
@@ -70,7 +70,7 @@ struct demand demand_find(const struct engine *engine, uint8_t vip)
     struct demand ret = {
         .service = inventories_service(all, engine->core, vip, engine->core_config.vips[vip].id)};
 
-    if (ret.service.tenant != NULL) {
+    if (ret.service.tenant != nullptr) {
         ret.name = ret.service.tenant->service;
         ret.is_starting = ret.service.tenant->is_starting != 0;
     } else if (ret.service.id != ID_NONE) {
@@ -82,7 +82,7 @@ struct demand demand_find(const struct engine *engine, uint8_t vip)
         const struct ipc_mistake *no_task =
             inventories_find_mistake(all, IPC_MISTAKE_NO_TASK, engine->conf.vips[vip].name);
 
-        if (no_task != NULL && inventories_should_show(all, no_task))
+        if (no_task != nullptr && inventories_should_show(all, no_task))
             ret.name = no_task->service;
     }
     return ret;

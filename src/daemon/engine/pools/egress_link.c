@@ -19,7 +19,7 @@ static bool is_elsewhere(const struct engine *engine, uint8_t vip)
     const uint8_t self = engine->core_config.self;
     const struct record_vip *own =
         find_record_vip(core_record(engine->core), engine->core_config.vips[vip].id);
-    const uint32_t successor = own != NULL ? own->released_to : ID_NONE;
+    const uint32_t successor = own != nullptr ? own->released_to : ID_NONE;
 
     if (engine->step.ending && successor != ID_NONE &&
         successor != engine->core_config.nodes[self].id)
@@ -51,5 +51,5 @@ void egress_link_on_counts(void *arg, const struct ipc_egress_counts *counts)
 
     engine->pools.egress.counts = counts;
     control_end_count(&engine->links.control);
-    engine->pools.egress.counts = NULL;
+    engine->pools.egress.counts = nullptr;
 }

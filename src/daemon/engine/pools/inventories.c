@@ -27,7 +27,7 @@ static void clear_peer(struct inventories_peer *from)
 {
     free(from->bytes);
     free(from->inventory);
-    *from = (struct inventories_peer){.inventory = NULL};
+    *from = (struct inventories_peer){.inventory = nullptr};
 }
 
 void inventories_free(struct inventories *all)
@@ -88,7 +88,7 @@ static void handle_fetch(const struct inventories *all, uint8_t peer, const stru
 static bool is_next_chunk(const struct inventories_peer *from, const struct message *chunk)
 {
     return from->is_fetching && chunk->serial == from->version && chunk->number == from->length &&
-           (from->bytes == NULL || chunk->total == from->total);
+           (from->bytes == nullptr || chunk->total == from->total);
 }
 
 /* A chunk for which there is no memory counts as lost. */
@@ -99,9 +99,9 @@ static void handle_chunk(struct inventories *all, uint8_t peer, const struct mes
     if (!is_next_chunk(from, chunk))
         return;
     from->total = chunk->total;
-    from->bytes = from->bytes != NULL ? from->bytes : malloc(from->total);
-    from->inventory = from->inventory != NULL ? from->inventory : calloc(1, sizeof all->own);
-    if (from->bytes == NULL || from->inventory == NULL)
+    from->bytes = from->bytes != nullptr ? from->bytes : malloc(from->total);
+    from->inventory = from->inventory != nullptr ? from->inventory : calloc(1, sizeof all->own);
+    if (from->bytes == nullptr || from->inventory == nullptr)
         return;
     memcpy(from->bytes + from->length, chunk->body, chunk->length);
     from->length += (uint32_t)chunk->length;
@@ -132,7 +132,7 @@ const struct inventory *inventories_of(const struct inventories *all, uint8_t no
     static const struct inventory empty;
     const struct inventory *ret = node == all->self ? &all->own : all->peers[node].inventory;
 
-    return ret != NULL ? ret : &empty;
+    return ret != nullptr ? ret : &empty;
 }
 
 const struct ipc_mistake *inventories_find_mistake(const struct inventories *all, uint32_t kind,
@@ -148,7 +148,7 @@ const struct ipc_mistake *inventories_find_mistake(const struct inventories *all
                 return mistake;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool is_of_container(const struct ipc_mistake *mistake)

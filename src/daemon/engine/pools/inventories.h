@@ -11,7 +11,7 @@
 
 /* A peer's inventory, and the transfer of a newer one. */
 struct inventories_peer {
-    struct inventory *inventory; /* NULL: none */
+    struct inventory *inventory; /* nullptr: none */
     uint32_t version;            /* of `inventory`, or of the transfer if one runs */
     bool is_fetching;
     uint8_t *bytes;  /* allocated when the first chunk arrives */
@@ -48,7 +48,7 @@ bool inventories_receive(struct inventories *all, const struct ipc_preserve_parc
 /* Returns the inventory of a node, which is empty if none is known. */
 const struct inventory *inventories_of(const struct inventories *all, uint8_t node);
 
-/* Returns a mistake of any node with this kind and subject, or NULL. */
+/* Returns a mistake of any node with this kind and subject, or nullptr. */
 const struct ipc_mistake *inventories_find_mistake(const struct inventories *all, uint32_t kind,
                                                    const char *subject);
 /* Returns false for a report that is nobody's mistake, or follows from another. */
@@ -58,7 +58,7 @@ bool inventories_should_show(const struct inventories *all, const struct ipc_mis
 struct pool_service {
     uint32_t id;                     /* ID_NONE: the address is free */
     bool is_ready;                   /* it has a ready container on some node */
-    const struct ipc_tenant *tenant; /* its name and ports; NULL if no inventory lists it */
+    const struct ipc_tenant *tenant; /* its name and ports; nullptr if no inventory lists it */
     uint8_t node;                    /* whose inventory has `tenant` */
 };
 

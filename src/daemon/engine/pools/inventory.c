@@ -74,7 +74,7 @@ static uint32_t version_of(const uint8_t *bytes, size_t length)
     uint8_t hash[crypto_generichash_BYTES];
     uint32_t ret;
 
-    (void)crypto_generichash(hash, sizeof hash, bytes, length, NULL, 0);
+    (void)crypto_generichash(hash, sizeof hash, bytes, length, nullptr, 0);
     memcpy(&ret, hash, sizeof ret);
     return ret != 0 ? ret : 1;
 }
@@ -119,7 +119,7 @@ static void decode_text(struct cursor *cursor, char *ret, size_t size)
     const uint8_t *bytes = cursor_bytes(cursor, (struct cursor_range){0, size - 1}, &length);
 
     memset(ret, 0, size);
-    if (bytes != NULL) {
+    if (bytes != nullptr) {
         memcpy(ret, bytes, length);
         ipc_text_set(ret, size, ret);
     }

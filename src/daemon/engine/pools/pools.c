@@ -161,7 +161,7 @@ static void compose_order(struct engine *engine, uint8_t vip, const struct pool_
     struct ipc_pool_order order = {.type = IPC_POOL_ORDER, .chosen = view->chosen};
 
     ipc_text_set(order.vip, sizeof order.vip, engine->conf.vips[vip].name);
-    if (service->tenant != NULL)
+    if (service->tenant != nullptr)
         order.owner = *service->tenant;
     if (view->is_held && service->is_ready && view->holder != NODE_NONE &&
         view->holder != engine->core_config.self)

@@ -7,7 +7,7 @@
 
 /* Who wants a pool address. */
 struct demand {
-    const char *name; /* of the service; NULL if the address is free */
+    const char *name; /* of the service; nullptr if the address is free */
     struct pool_service service;
     bool is_starting; /* its best container is expected to improve soon */
 };
@@ -39,7 +39,7 @@ struct pool_address {
 struct egress_link {
     uint32_t vips;      /* bit per VIP for which a container on this node has had the label */
     uint32_t elsewhere; /* those of them that another node holds, as last sent */
-    const struct ipc_egress_counts *counts; /* NULL unless a status reply is being packed */
+    const struct ipc_egress_counts *counts; /* nullptr unless a status reply is being packed */
 };
 
 struct pools {

@@ -25,12 +25,12 @@ void tenant_event_report(struct engine *engine, uint8_t vip, const struct ipc_te
     char ports[TEXT_MAX / 2];
     const struct events_fields fields = {.kind = "service",
                                          .vip = engine->conf.vips[vip].name,
-                                         .from = from->id != ID_NONE ? from->service : NULL,
-                                         .to = to->id != ID_NONE ? to->service : NULL,
+                                         .from = from->id != ID_NONE ? from->service : nullptr,
+                                         .to = to->id != ID_NONE ? to->service : nullptr,
                                          .reason = reason,
                                          .reason_code = to->id != ID_NONE ? "address_assigned"
                                                                           : "address_free",
-                                         .detail = to->port_count > 0 ? ports : NULL};
+                                         .detail = to->port_count > 0 ? ports : nullptr};
 
     describe_ports(to, ports);
     if (to->id == ID_NONE) {

@@ -25,7 +25,7 @@ static void write_log(const struct engine *engine, const struct change *change, 
         {"VIPGOSSIP_KIND", fields.kind}, {"VIPGOSSIP_VIP", fields.vip},
         {"VIPGOSSIP_NODE", fields.node}, {"VIPGOSSIP_CHECK", fields.check},
         {"VIPGOSSIP_FROM", fields.from}, {"VIPGOSSIP_TO", fields.to},
-        {"VIPGOSSIP_REASON", why},       {NULL, NULL},
+        {"VIPGOSSIP_REASON", why},       {nullptr, nullptr},
     };
     const bool is_bad = (change->type == CHANGE_VIP && change->to == VIP_FAULT) ||
                         (change->type == CHANGE_VERIFIED && change->to == VERIFIED_NO) ||
@@ -49,7 +49,7 @@ static void record_change(struct engine *engine, struct events_entry *entry, con
     struct pack pack;
 
     write_log(engine, &entry->change,
-              entry->cause != NULL ? entry->cause->text : reason_text(entry->change.reason),
+              entry->cause != nullptr ? entry->cause->text : reason_text(entry->change.reason),
               detail);
     (void)snprintf(entry->detail, sizeof entry->detail, "%.*s", (int)sizeof entry->detail - 1,
                    detail);
@@ -119,7 +119,7 @@ void event_log_verdict(struct engine *engine, uint8_t vip, enum verdict from)
     const struct log_field journal[] = {
         {"VIPGOSSIP_KIND", fields.kind},     {"VIPGOSSIP_VIP", fields.vip},
         {"VIPGOSSIP_FROM", fields.from},     {"VIPGOSSIP_TO", fields.to},
-        {"VIPGOSSIP_REASON", fields.reason}, {NULL, NULL},
+        {"VIPGOSSIP_REASON", fields.reason}, {nullptr, nullptr},
     };
 
     log_fields(verdict->value == VERDICT_DOWN ? LOG_LEVEL_WARNING : LOG_LEVEL_NOTICE, journal,
@@ -167,7 +167,7 @@ void event_log_drain(struct engine *engine, bool drained, const char *vip, int64
                                          .reason_code = "operator"};
 
     (void)snprintf(reason, sizeof reason, "requested by %s", user);
-    log_notice("%s %s this node%s%s", user, fields.to, vip != NULL ? " for VIP " : "",
-               vip != NULL ? vip : "");
+    log_notice("%s %s this node%s%s", user, fields.to, vip != nullptr ? " for VIP " : "",
+               vip != nullptr ? vip : "");
     event_log_fields(engine, &fields);
 }

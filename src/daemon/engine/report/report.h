@@ -16,7 +16,7 @@ struct webhook_view {
 
 struct webhook_link {
     int fd;                         /* IPC_FD_WEBHOOK, or -1 */
-    struct webhook_view *situation; /* NULL unless a webhook is configured */
+    struct webhook_view *situation; /* nullptr unless a webhook is configured */
     struct mono sent;               /* when the last situation was sent */
     struct mono busy_until;         /* until then they are sent more often */
     struct mono unanswered;         /* when the oldest one without a reply was sent, or 0 */
@@ -46,7 +46,7 @@ void event_log_forgotten(struct engine *engine, const char *node, const char *wh
  * previous run (REASON_ENDED). */
 void event_log_daemon(struct engine *engine, enum reason reason, const char *text);
 
-/* Reports a drain or undrain by user `uid`. `vip` is NULL for the whole node. */
+/* Reports a drain or undrain by user `uid`. `vip` is nullptr for the whole node. */
 void event_log_drain(struct engine *engine, bool drained, const char *vip, int64_t uid);
 
 /* --- webhook_link.c; without a webhook, these do nothing --- */

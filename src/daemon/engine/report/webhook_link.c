@@ -15,7 +15,7 @@ void webhook_link_read(struct webhook_link *link)
 {
     struct ipc_delivery delivery;
 
-    for (unsigned i = 0; link->situation != NULL && i < READS_MAX; i++) {
+    for (unsigned i = 0; link->situation != nullptr && i < READS_MAX; i++) {
         if (ipc_receive(link->fd, IPC_WEBHOOK_TO_ENGINE, &delivery, sizeof delivery) < 0)
             return;
         link->delivery = delivery;
@@ -44,13 +44,13 @@ static bool follow_configuration(struct engine *engine)
     struct webhook_link *link = &engine->report.webhook;
     const bool is_wanted = engine->running && engine->conf.webhook.count > 0;
 
-    if (is_wanted && link->situation == NULL) {
+    if (is_wanted && link->situation == nullptr) {
         link->situation = calloc(1, sizeof *link->situation);
-    } else if (!is_wanted && link->situation != NULL) {
+    } else if (!is_wanted && link->situation != nullptr) {
         free(link->situation);
         *link = (struct webhook_link){.fd = link->fd, .test = link->test};
     }
-    return link->situation != NULL;
+    return link->situation != nullptr;
 }
 
 void webhook_link_note(struct engine *engine, const struct change *change)
@@ -95,7 +95,7 @@ void webhook_link_close(struct engine *engine)
 {
     struct webhook_link *link = &engine->report.webhook;
 
-    if (link->situation == NULL)
+    if (link->situation == nullptr)
         return;
     /* A duplicate node leaves the VIPs to the other host of its name. */
     link->situation->message.is_last = engine->step.exit_code != IPC_EXIT_DUPLICATE;

@@ -38,7 +38,7 @@ void drain_reconfigure(struct engine *engine, uint32_t replaced)
                              engine->requests.drain.vips);
 }
 
-/* Returns why the request is refused, or NULL. `vip` is -1 if `name` is empty or unknown. */
+/* Returns why the request is refused, or nullptr. `vip` is -1 if `name` is empty or unknown. */
 static const char *find_refusal(const struct engine *engine, bool drained, const char *name,
                                 int vip)
 {
@@ -52,7 +52,7 @@ static const char *find_refusal(const struct engine *engine, bool drained, const
         return CONTROL_NO_SUCH_VIP;
     if (name[0] != '\0' && !drained && engine->requests.drain.node)
         return "the whole node is drained: undrain it without naming a VIP";
-    return NULL;
+    return nullptr;
 }
 
 static void set_drained(struct engine *engine, bool drained, int vip)
@@ -74,7 +74,7 @@ const char *drain_set(struct engine *engine, const struct control_request *reque
     int vip = name[0] != '\0' ? conf_vip_index(&engine->conf, name) : -1;
     const char *refusal = find_refusal(engine, drained, name, vip);
 
-    if (refusal != NULL)
+    if (refusal != nullptr)
         return refusal;
     if (drained && !engine->requests.drain.node &&
         (vip < 0 || (engine->requests.drain.vips >> vip & 1) == 0)) {
@@ -83,7 +83,7 @@ const char *drain_set(struct engine *engine, const struct control_request *reque
         connections_link_reset_left_behind(&engine->links.connections);
     }
     set_drained(engine, drained, vip);
-    event_log_drain(engine, drained, vip >= 0 ? name : NULL, request->uid);
+    event_log_drain(engine, drained, vip >= 0 ? name : nullptr, request->uid);
     state_link_store_drained(&engine->links.state, &engine->conf, engine->requests.drain.node,
                              engine->requests.drain.vips);
     if (engine->running) {
@@ -91,5 +91,5 @@ const char *drain_set(struct engine *engine, const struct control_request *reque
 
         feed_core(engine, drained ? 0 : named);
     }
-    return NULL;
+    return nullptr;
 }

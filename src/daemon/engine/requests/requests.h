@@ -32,7 +32,7 @@ void drain_begin(struct engine *engine, const struct ipc_setup *setup);
 void drain_start(struct engine *engine);
 /* Ends the drain of the VIPs that a reload has replaced. */
 void drain_reconfigure(struct engine *engine, uint32_t replaced);
-/* Drains or undrains. Returns NULL or a refusal. Must not be called from within step_feed(). */
+/* Drains or undrains. Returns nullptr or a refusal. Must not be called from within step_feed(). */
 const char *drain_set(struct engine *engine, const struct control_request *request);
 
 /* --- take_request.c --- */

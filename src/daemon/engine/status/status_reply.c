@@ -16,8 +16,8 @@ static void pack_reload(const struct reload *reload, struct pack *pack)
     pack_key_bool(pack, STATUS_KEY(reload, pending),
                   reload->phase != RELOAD_IDLE || reload->number < reload->requests);
     pack_key_text(pack, STATUS_KEY(reload, applied),
-                  reload->has_result && !reload->failed ? reload->text : NULL);
-    pack_key_text(pack, STATUS_KEY(reload, error), reload->failed ? reload->text : NULL);
+                  reload->has_result && !reload->failed ? reload->text : nullptr);
+    pack_key_text(pack, STATUS_KEY(reload, error), reload->failed ? reload->text : nullptr);
     pack_end(pack);
 }
 
@@ -45,7 +45,7 @@ static void pack_waits_for(const struct engine *engine, struct pack *pack)
 
     if (engine->running) {
         code = IPC_WAIT_NONE;
-        words = NULL;
+        words = nullptr;
     } else if (engine->retry.ns != 0) {
         code = IPC_WAIT_NAME;
         words = "another host to stop using this node's name";
@@ -77,7 +77,7 @@ static void pack_last_result(const struct engine *engine, uint8_t index,
     const bool has_detail = note->heard && (!is_outdated || view->state == CHECK_FAILED);
     const struct mono heard_at = is_outdated ? view->runs_since : note->heard_at;
 
-    pack_key_text(pack, STATUS_KEY(check, detail), has_detail ? note->detail : NULL);
+    pack_key_text(pack, STATUS_KEY(check, detail), has_detail ? note->detail : nullptr);
     pack_key_uint_if(pack, STATUS_KEY(check, heard_ms), is_holder_only ? view->runs : note->heard,
                      mono_elapsed(engine->now, heard_at) / NS_PER_MS);
     pack_key_bool(pack, STATUS_KEY(check, error), has_detail && note->is_error);
@@ -134,7 +134,7 @@ static void pack_drain(const struct engine *engine, struct pack *pack)
     pack_key_bool(pack, STATUS_KEY(drain, node), engine->requests.drain.node);
     status_pack_vip_names(engine, pack, STATUS_KEY(drain, vips), engine->requests.drain.vips);
     pack_key_bool_if(pack, STATUS_KEY(drain, kept), !engine->links.state.is_pending, error == 0);
-    pack_key_text(pack, STATUS_KEY(drain, error), error != 0 ? why : NULL);
+    pack_key_text(pack, STATUS_KEY(drain, error), error != 0 ? why : nullptr);
     pack_end(pack);
 }
 
@@ -170,7 +170,7 @@ static void pack_names(const struct engine *engine, struct pack *pack)
     const unsigned count = engine->status_only ? 0 : conf->settings_count;
 
     pack_key_text(pack, STATUS_KEY(top, alias_of),
-                  conf->identity.name_status == CONF_NAME_ALIAS ? conf->identity.name : NULL);
+                  conf->identity.name_status == CONF_NAME_ALIAS ? conf->identity.name : nullptr);
     pack_key_array(pack, STATUS_KEY(top, unmatched_names));
     for (unsigned i = 0; i < count; i++)
         if (conf_match_nodes(conf, conf->settings[i].name) == 0)
@@ -225,7 +225,7 @@ static void pack_host(const struct engine *engine, struct pack *pack)
 
 static void pack_address(const struct ip_address *ip, struct pack *pack)
 {
-    pack_text(pack, ip->length != 0 ? CONVERT_IP_STRING(ip) : NULL);
+    pack_text(pack, ip->length != 0 ? CONVERT_IP_STRING(ip) : nullptr);
 }
 
 static void pack_refusal(const struct discovery_refusal *refusal, struct pack *pack)
@@ -245,14 +245,14 @@ static void pack_refusal(const struct discovery_refusal *refusal, struct pack *p
 
 static void pack_refusals(const struct discovery *discovery, struct pack *pack)
 {
-    if (discovery != NULL && discovery->refusal.why != REFUSAL_NONE) {
+    if (discovery != nullptr && discovery->refusal.why != REFUSAL_NONE) {
         pack_text(pack, STATUS_KEY(top, refused_by));
         pack_refusal(&discovery->refusal, pack);
     } else {
         pack_key_nil(pack, STATUS_KEY(top, refused_by));
     }
     pack_key_array(pack, STATUS_KEY(top, refuses));
-    for (unsigned i = 0; discovery != NULL && i < DISCOVERY_REFUSED_MAX; i++)
+    for (unsigned i = 0; discovery != nullptr && i < DISCOVERY_REFUSED_MAX; i++)
         if (discovery->refused[i].why != REFUSAL_NONE)
             pack_refusal(&discovery->refused[i], pack);
     pack_end(pack);
@@ -273,12 +273,12 @@ static const char *find_vip_that_needs_join(const struct conf *conf)
     for (unsigned i = 0; i < conf->vip_count; i++)
         if (conf_needs_join(conf, &conf->vips[i]))
             return conf->vips[i].name;
-    return NULL;
+    return nullptr;
 }
 
 static void pack_join(const struct discovery *discovery, const struct conf *conf, struct pack *pack)
 {
-    if (discovery == NULL || !discovery->is_open) {
+    if (discovery == nullptr || !discovery->is_open) {
         pack_key_nil(pack, STATUS_KEY(top, join));
         return;
     }
@@ -325,12 +325,12 @@ static void pack_redundancy(const struct redundancy *redundancy, const struct co
 
 static void pack_webhook(const struct webhook_link *link, struct mono now, struct pack *pack)
 {
-    if (link->situation == NULL) {
+    if (link->situation == nullptr) {
         pack_key_nil(pack, STATUS_KEY(top, webhook));
         return;
     }
     struct mono since = {link->delivery.failing_since_ns};
-    const char *error = since.ns != 0 ? link->delivery.error : NULL;
+    const char *error = since.ns != 0 ? link->delivery.error : nullptr;
 
     if (link->unanswered.ns != 0 && mono_elapsed(now, link->unanswered) > WEBHOOK_SILENCE_NS) {
         since = link->unanswered;
@@ -365,7 +365,7 @@ static void pack_notify_faults(const struct notify_faults *faults, struct pack *
 void status_reply_pack(const struct engine *engine, struct pack *pack)
 {
     const struct conf *conf = &engine->conf;
-    const struct discovery *discovery = engine->running ? &engine->peers.discovery : NULL;
+    const struct discovery *discovery = engine->running ? &engine->peers.discovery : nullptr;
 
     pack_map(pack);
     pack_key_text(pack, STATUS_KEY(top, version), VG_VERSION);
@@ -373,7 +373,7 @@ void status_reply_pack(const struct engine *engine, struct pack *pack)
     pack_key_bool(pack, STATUS_KEY(top, open), conf->is_open);
     pack_key_text(pack, STATUS_KEY(top, node),
                   engine->status_only && engine->retry.ns == 0
-                      ? NULL
+                      ? nullptr
                       : conf->nodes[engine->core_config.self].name);
     pack_waits_for(engine, pack);
     pack_key_uint_if(pack, STATUS_KEY(top, retry_ms), engine->retry.ns != 0,

@@ -156,7 +156,7 @@ void step_request_recheck(struct engine *engine, uint8_t check)
 {
     struct ipc_hook_call *call = calloc(1, ipc_hook_call_size(0));
 
-    if (call != NULL) {
+    if (call != nullptr) {
         call->event = IPC_EVENT_RECHECK;
         ipc_text_set(call->check, sizeof call->check, engine->conf.checks[check].name);
         checker_link_send(&engine->links.checker, call);

@@ -54,9 +54,10 @@ static void visit_address(void *arg, struct nlmsghdr *message)
 
         if (interface->ifindex != address.ifindex)
             continue;
-        if (entry == NULL && is_host_address(keeper, &address) && address.scope < survey->widest[i])
+        if (entry == nullptr && is_host_address(keeper, &address) &&
+            address.scope < survey->widest[i])
             survey->widest[i] = address.scope;
-        if (entry != NULL &&
+        if (entry != nullptr &&
             interfaces_of_address(survey->keeper, entry->vip, entry->index) == interface) {
             survey->before[entry->index] = survey->widest[i];
             survey->found[entry->index] = address.scope;

@@ -182,13 +182,14 @@ static void collect_leftover(void *arg, struct nlmsghdr *message)
 
     if (leftovers->count == RTNETLINK_BATCH_IPV4 || !kernel_address_parse(message, &address))
         return;
-    if (lookup_find(&keeper->lookup, &address.address) == NULL)
+    if (lookup_find(&keeper->lookup, &address.address) == nullptr)
         return;
     bool ours = kernel_address_is_ours(&address, keeper->kernel_has_mark);
     if (leftovers->misplaced_only) {
         /* If the kernel cannot mark addresses, ours that never expire are recognized by flags. */
         ours = ours || (!keeper->kernel_has_mark && kernel_address_looks_ours(&address));
-        ours = ours && interfaces_find_address(keeper, address.ifindex, &address.address) == NULL;
+        ours =
+            ours && interfaces_find_address(keeper, address.ifindex, &address.address) == nullptr;
     }
     if (ours)
         leftovers->found[leftovers->count++] = address;

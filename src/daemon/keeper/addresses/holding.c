@@ -223,7 +223,7 @@ static int add_before_deadline(struct keeper *keeper, unsigned vip, uint64_t dea
         return -ENODEV;
     if (!interface->up)
         return -ENETDOWN;
-    return interfaces_foreign_address(keeper, vip) != NULL ? -EEXIST : 0;
+    return interfaces_foreign_address(keeper, vip) != nullptr ? -EEXIST : 0;
 }
 
 int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
@@ -245,7 +245,7 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
     }
     /* The address may be ours after all, if a netlink notification was lost. */
     if (result == -EEXIST && updates_resync(keeper) == 0 &&
-        interfaces_foreign_address(keeper, vip) == NULL)
+        interfaces_foreign_address(keeper, vip) == nullptr)
         result = add_all_batches(keeper, vip, deadline_ns);
     if (result < 0) {
         (void)addresses_remove_vip(keeper, vip);

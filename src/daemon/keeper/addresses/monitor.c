@@ -54,7 +54,7 @@ int monitor_open(struct monitor *monitor)
     struct nl_sock *sock = nl_socket_alloc();
 
     *monitor = (struct monitor){.socket = sock};
-    if (sock == NULL)
+    if (sock == nullptr)
         return -ENOMEM;
     if (nl_connect(sock, NETLINK_ROUTE) < 0 ||
         nl_socket_add_memberships(sock, RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR,
@@ -70,7 +70,7 @@ int monitor_open(struct monitor *monitor)
 void monitor_close(struct monitor *monitor)
 {
     nl_socket_free(monitor->socket);
-    monitor->socket = NULL;
+    monitor->socket = nullptr;
 }
 
 int monitor_fd(const struct monitor *monitor)

@@ -68,7 +68,7 @@ static void visit_route(void *arg, struct nlmsghdr *message)
             const struct local_route routes[] = {search->best[i], next};
             const struct local_route *best = local_find_route(&conf->addresses[i], routes, 2);
 
-            if (best != NULL)
+            if (best != nullptr)
                 search->best[i] = *best;
         }
     }
@@ -81,11 +81,11 @@ static uint8_t choose_interface(struct keeper *keeper, unsigned vip, unsigned in
     const struct interface *first = interfaces_of_vip(keeper, vip);
     char name[IF_NAMESIZE];
 
-    if (route->ifindex == 0 || if_indextoname(route->ifindex, name) == NULL ||
+    if (route->ifindex == 0 || if_indextoname(route->ifindex, name) == nullptr ||
         strcmp(name, first->name) == 0)
         return 0;
     const struct interface *place = updates_watch_interface(keeper, name);
-    if (place != NULL)
+    if (place != nullptr)
         return (uint8_t)(place - keeper->interfaces + 1);
     log_warning("vip %s: too many interfaces; its addresses stay on %s",
                 keeper->conf.vips[vip].name, first->name);
@@ -191,19 +191,19 @@ static void visit_lost_route(void *arg, struct nlmsghdr *message)
         const struct local_route *best =
             needs_interface(search->keeper, vip)
                 ? local_find_route(conf_first_address(&search->keeper->conf, vip), routes, 2)
-                : NULL;
+                : nullptr;
 
-        if (best != NULL)
+        if (best != nullptr)
             search->best[vip] = *best;
     }
 }
 
-/* Returns the entry for that interface name, or else one that no other VIP needs, or NULL. */
+/* Returns the entry for that interface name, or else one that no other VIP needs, or nullptr. */
 static struct interface *find_entry(struct keeper *keeper, unsigned vip, const char *name)
 {
     struct interface *place = interfaces_find(keeper, name);
 
-    if (place != NULL)
+    if (place != nullptr)
         return place;
     for (unsigned i = 0; i < keeper->interface_count; i++) {
         struct interface *interface = &keeper->interfaces[i];
@@ -213,7 +213,7 @@ static struct interface *find_entry(struct keeper *keeper, unsigned vip, const c
             (interfaces_of_vip(keeper, vip) == interface ? 1U : 0U))
             place = interface;
     }
-    if (place == NULL && keeper->interface_count < VIPS_MAX) {
+    if (place == nullptr && keeper->interface_count < VIPS_MAX) {
         place = &keeper->interfaces[keeper->interface_count++];
         interfaces_init(place, name);
     }
@@ -226,7 +226,7 @@ static void move_vip(struct keeper *keeper, unsigned vip, const char *name)
     const char *former = interfaces_of_vip(keeper, vip)->name;
     struct interface *place = find_entry(keeper, vip, name);
 
-    if (place == NULL)
+    if (place == nullptr)
         return;
     if (former[0] == '\0')
         log_notice("vip %s: its network appeared on %s", keeper->conf.vips[vip].name, name);
@@ -267,7 +267,7 @@ static void search_routes(struct keeper *keeper, uint8_t family)
         const bool is_elsewhere = ifindex != interfaces_of_vip(keeper, vip)->ifindex;
 
         if (ifindex != 0 && is_elsewhere && has_lost_interface(keeper, vip) &&
-            if_indextoname(ifindex, name) != NULL)
+            if_indextoname(ifindex, name) != nullptr)
             move_vip(keeper, vip, name);
         if (ifindex != 0)
             placement->lost_address &= ~bit;

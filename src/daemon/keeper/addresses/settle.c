@@ -34,7 +34,7 @@ static void report_link(struct keeper *keeper, unsigned vip, const struct interf
                                   .reason = (uint16_t)(is_nowhere ? IPC_LINK_NOWHERE : state)};
 
     memcpy(message.interface, interface->name, sizeof(message.interface));
-    if (state == IPC_LINK_PORT && if_indextoname(interface->port_of, message.port_of) == NULL)
+    if (state == IPC_LINK_PORT && if_indextoname(interface->port_of, message.port_of) == nullptr)
         (void)snprintf(message.port_of, sizeof(message.port_of), "?");
     if (memcmp(&message, &keeper->settle.links[vip], sizeof(message)) == 0)
         return;
@@ -46,7 +46,7 @@ static void report_link(struct keeper *keeper, unsigned vip, const struct interf
     engine_link_send(&keeper->engine, &message);
 }
 
-/* Returns the interface on which an IPv6 address of the VIP cannot be added, or NULL. */
+/* Returns the interface on which an IPv6 address of the VIP cannot be added, or nullptr. */
 static const struct interface *find_without_ipv6(struct keeper *keeper, unsigned vip)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
@@ -58,7 +58,7 @@ static const struct interface *find_without_ipv6(struct keeper *keeper, unsigned
         if (interface->lacks_ipv6 && keeper->conf.addresses[index].family == AF_INET6)
             return interface;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Reports the state of each VIP's interface to the engine, if it has changed. */
@@ -66,9 +66,9 @@ static void report_changed_links(struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct interface *interface = interfaces_first_down(keeper, vip);
-        const struct interface *without = interface->up ? find_without_ipv6(keeper, vip) : NULL;
+        const struct interface *without = interface->up ? find_without_ipv6(keeper, vip) : nullptr;
 
-        if (without != NULL)
+        if (without != nullptr)
             report_link(keeper, vip, without, IPC_LINK_NO_IPV6);
         else if (interface->up && (keeper->placement.lost_network >> vip & 1) != 0)
             report_link(keeper, vip, interface, IPC_LINK_NOWHERE);
@@ -337,10 +337,10 @@ void settle_log_foreign(struct keeper *keeper)
         const struct address *address = interfaces_foreign_address(keeper, vip);
         char interface[IF_NAMESIZE] = "an interface";
 
-        if ((address != NULL) == keeper->settle.foreign_logged[vip])
+        if ((address != nullptr) == keeper->settle.foreign_logged[vip])
             continue;
-        keeper->settle.foreign_logged[vip] = address != NULL;
-        if (address == NULL) {
+        keeper->settle.foreign_logged[vip] = address != nullptr;
+        if (address == nullptr) {
             log_notice("vip %s: the address that another program added is gone",
                        keeper->conf.vips[vip].name);
             continue;

@@ -31,7 +31,7 @@ void updates_read(struct keeper *keeper);
 /* Resynchronizes links and addresses from a dump. Returns 0 or -errno. */
 int updates_resync(struct keeper *keeper);
 
-/* Finds or creates the entry for the named interface. Returns NULL if the table is full. */
+/* Finds or creates the entry for the named interface. Returns nullptr if the table is full. */
 struct interface *updates_watch_interface(struct keeper *keeper, const char *name);
 
 /* Size of the cache in struct copies. An address that does not fit counts as a conflict. */

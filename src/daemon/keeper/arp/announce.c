@@ -48,7 +48,7 @@ struct batch {
 static void batch_add(struct batch *batch, const struct interface *interface,
                       const struct conf_address *address, bool router)
 {
-    const uint8_t *mac = batch->virtual_mac != NULL ? batch->virtual_mac : interface->mac;
+    const uint8_t *mac = batch->virtual_mac != nullptr ? batch->virtual_mac : interface->mac;
 
     if (address->family == AF_INET) {
         frame_arp_request(mac, address->bytes, &batch->frames[batch->count++]);
@@ -60,7 +60,7 @@ static void batch_add(struct batch *batch, const struct interface *interface,
     }
     /* Port security drops that advertisement, and RARP. Switches then learn the virtual MAC
      * address from this solicitation, which no other host answers. */
-    if (batch->virtual_mac != NULL && interface->port.test.result != SENDER_PORT_OPEN)
+    if (batch->virtual_mac != nullptr && interface->port.test.result != SENDER_PORT_OPEN)
         frame_request(&(struct frame_request){.mac = mac, .sender = address, .target = address},
                       &batch->frames[batch->count++]);
     frame_advertisement(mac, address->bytes, router, &batch->frames[batch->count]);

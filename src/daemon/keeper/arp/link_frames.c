@@ -40,7 +40,7 @@ static uint32_t subject_of(const struct keeper *keeper, unsigned vip, enum frame
 
 struct envelope {
     enum sender_purpose purpose;
-    const uint8_t *to; /* NULL: all hosts */
+    const uint8_t *to; /* nullptr: all hosts */
 };
 
 /* Errors are ignored, since requests repeat. */
@@ -54,7 +54,7 @@ static void send_in(struct keeper *keeper, unsigned vip, struct frame_link link,
         return;
     link.vip = subject_of(keeper, vip, link.kind);
     sender_build_link(switch_port_sender(keeper, interface), envelope.purpose, link, &frame);
-    if (envelope.to != NULL)
+    if (envelope.to != nullptr)
         frame_set_destination(&frame, envelope.to);
     (void)switch_port_send(keeper, interface, &frame, 1);
 }
@@ -77,7 +77,7 @@ void link_frames_echo(struct keeper *keeper, unsigned vip)
     struct interface *interface = interfaces_of_vip(keeper, vip);
 
     neighbours_read(keeper, interface);
-    link_frames_send(keeper, vip, (struct frame_link){.kind = FRAME_LINK_ECHO_REQUEST}, NULL);
+    link_frames_send(keeper, vip, (struct frame_link){.kind = FRAME_LINK_ECHO_REQUEST}, nullptr);
     port_security_prompt(&interface->port.test, clock_now_ns() + PROBE_REPLY_NS);
 }
 
@@ -105,10 +105,10 @@ void link_frames_test_ports(struct keeper *keeper)
             interface->port.test.next_ns = now_ns + TEST_RETRY_NS;
             continue;
         }
-        send_in(keeper, vip, echo, (struct envelope){SENDER_ANONYMOUS, NULL});
+        send_in(keeper, vip, echo, (struct envelope){SENDER_ANONYMOUS, nullptr});
         if (port_security_attempt(&interface->port.test, now_ns) &&
             switch_port_sender(keeper, interface)->ipv4_count > 0)
-            send_in(keeper, vip, echo, (struct envelope){SENDER_PAST_FILTER, NULL});
+            send_in(keeper, vip, echo, (struct envelope){SENDER_PAST_FILTER, nullptr});
     }
 }
 

@@ -13,7 +13,7 @@ struct link_budget {
     unsigned used;
 };
 
-/* Sends `link` to `to`, or broadcasts it if `to` is NULL. */
+/* Sends `link` to `to`, or broadcasts it if `to` is nullptr. */
 void link_frames_send(struct keeper *keeper, unsigned vip, struct frame_link link,
                       const uint8_t *to);
 /* Replies to the link probe of `mac`, if this node may hold the VIP. */

@@ -202,8 +202,8 @@ static bool is_virtual(const struct conf_vip *section, const struct frame_bindin
            !binding->may_answer_probe;
 }
 
-/* Returns the MAC address of the host that uses the VIP, or NULL to ignore the frame. A frame that
- * identifies no host counts only as the reply to a standby's probe. */
+/* Returns the MAC address of the host that uses the VIP, or nullptr to ignore the frame. A frame
+ * that identifies no host counts only as the reply to a standby's probe. */
 static const uint8_t *find_host(struct keeper *keeper, const struct lookup_entry *entry,
                                 const struct frame_binding *binding)
 {
@@ -212,7 +212,7 @@ static const uint8_t *find_host(struct keeper *keeper, const struct lookup_entry
                             keeper->vips[entry->vip].phase == VIP_ABSENT;
 
     if ((is_virtual(section, binding) && !is_awaited) || probe_confirm(keeper, entry, binding))
-        return NULL;
+        return nullptr;
     if (section->has_mac && memcmp(binding->mac, section->mac, FRAME_MAC_BYTES) == 0)
         return binding->source;
     return binding->mac;
@@ -235,11 +235,11 @@ static void handle_binding(struct keeper *keeper, struct interface *interface,
         interfaces_find_address(keeper, interface->ifindex, &binding->address);
     struct ipc_message message = {.type = IPC_FRAME};
 
-    if (entry == NULL || keeper->addresses[entry->index].other_interface != 0 ||
+    if (entry == nullptr || keeper->addresses[entry->index].other_interface != 0 ||
         interfaces_of_vip(keeper, entry->vip) != interface)
         return;
     const uint8_t *mac = find_host(keeper, entry, binding);
-    if (mac == NULL || is_ignored_mac(keeper, mac))
+    if (mac == nullptr || is_ignored_mac(keeper, mac))
         return;
     if (!proxy_arp_is_proxied(keeper, entry->vip, binding))
         keeper->vips[entry->vip].is_contradicted = true;

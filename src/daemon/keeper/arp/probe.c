@@ -74,7 +74,7 @@ void probe_link(struct keeper *keeper, unsigned vip, uint8_t rank, const uint8_t
 
     if (section->address_count == 0 || !can_probe(keeper, vip))
         return;
-    probe.to = memcmp(mac, all, sizeof(all)) != 0 ? mac : NULL;
+    probe.to = memcmp(mac, all, sizeof(all)) != 0 ? mac : nullptr;
     keeper->probes.needs_unicast[section->address_first] = false;
     if (section->mode == CONF_QUORUM)
         keeper->probes.proxy_end_ns[vip] = 0; /* every reply of that kernel must count */
@@ -111,7 +111,7 @@ void probe_start_one(struct keeper *keeper, unsigned vip, uint16_t index)
     neighbours_check(keeper, interface);
     if (!neighbours_exist(keeper, interface))
         link_frames_send(keeper, vip, (struct frame_link){.kind = FRAME_LINK_NEIGHBOUR_REQUEST},
-                         NULL);
+                         nullptr);
     if (keeper->vips[vip].phase == VIP_ABSENT)
         expect_reply(keeper, vip);
     keeper->probes.verified_address[vip] =

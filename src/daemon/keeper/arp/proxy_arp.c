@@ -74,7 +74,7 @@ static bool is_excluded(const void *arg, const struct conf_address *address)
     const struct keeper *keeper = sampling->keeper;
 
     return conf_address_equal(address, &sampling->gateway->address) ||
-           lookup_find(&keeper->lookup, address) != NULL ||
+           lookup_find(&keeper->lookup, address) != nullptr ||
            conf_node_has_address(&keeper->conf.nodes[keeper->self], address);
 }
 
@@ -235,12 +235,12 @@ enum proxy_arp_result proxy_arp_test(struct keeper *keeper, unsigned vip,
     struct proxy_suspects *suspects = suspects_for(interface, reply);
     struct proxy_suspect *suspect = proxy_add_suspect(suspects, reply->mac, clock_now_ns());
 
-    if (suspect != NULL) {
+    if (suspect != nullptr) {
         probe_suspect(keeper, interface, reply, suspect);
         return PROXY_ARP_BEGUN;
     }
     suspect = proxy_find_suspect(suspects, reply->mac);
-    if (suspect == NULL)
+    if (suspect == nullptr)
         return PROXY_ARP_UNPROVEN;
     if (conf_address_equal(&suspect->awaited, &reply->address))
         suspect->awaited = (struct conf_address){0};

@@ -31,7 +31,7 @@ static struct sibling *find_sibling(struct keeper *keeper, unsigned ifindex)
     for (unsigned i = 0; i < SIBLINGS_MAX; i++)
         if (keeper->siblings.all[i].ifindex == ifindex)
             return &keeper->siblings.all[i];
-    return NULL;
+    return nullptr;
 }
 
 /* True for a VRRP virtual MAC address (keepalived's use_vmac), which identifies no single host. */
@@ -52,7 +52,7 @@ static void add_sibling(struct keeper *keeper, unsigned ifindex)
     struct sibling *slot = find_sibling(keeper, 0);
     struct kernel_link link;
 
-    if (slot == NULL || find_sibling(keeper, ifindex) != NULL ||
+    if (slot == nullptr || find_sibling(keeper, ifindex) != nullptr ||
         rtnetlink_get_link(&keeper->netlink, ifindex, &link) < 0)
         return;
     *slot = (struct sibling){.ifindex = ifindex};
@@ -116,7 +116,7 @@ void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bo
 {
     struct sibling *sibling = find_sibling(keeper, link->ifindex);
 
-    if (sibling == NULL) {
+    if (sibling == nullptr) {
         if (!gone && is_port_of_balancing_bond(keeper, link))
             add_sibling(keeper, link->ifindex);
         return;

@@ -32,7 +32,7 @@ const struct lookup_entry *interfaces_find_address(struct keeper *keeper, unsign
 {
     const struct lookup_entry *entry = lookup_find(&keeper->lookup, address);
 
-    while (entry != NULL &&
+    while (entry != nullptr &&
            interfaces_of_address(keeper, entry->vip, entry->index)->ifindex != ifindex)
         entry = lookup_next(&keeper->lookup, entry);
     return entry;
@@ -57,7 +57,7 @@ struct interface *interfaces_find(struct keeper *keeper, const char *name)
     for (unsigned i = 0; i < keeper->interface_count; i++)
         if (strcmp(keeper->interfaces[i].name, name) == 0)
             return &keeper->interfaces[i];
-    return NULL;
+    return nullptr;
 }
 
 bool interfaces_is_by_route(const struct keeper *keeper, unsigned vip)
@@ -104,5 +104,5 @@ const struct address *interfaces_foreign_address(const struct keeper *keeper, un
     for (unsigned i = 0; i < section->address_count; i++)
         if (keeper->addresses[section->address_first + i].foreign_ifindex != 0)
             return &keeper->addresses[section->address_first + i];
-    return NULL;
+    return nullptr;
 }

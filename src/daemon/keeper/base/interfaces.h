@@ -54,12 +54,12 @@ void interfaces_init(struct interface *interface, const char *name);
 struct interface *interfaces_of_vip(struct keeper *keeper, unsigned vip);
 /* Returns the interface of conf.addresses[address]. */
 struct interface *interfaces_of_address(struct keeper *keeper, unsigned vip, unsigned address);
-/* Returns the lookup entry for `address` if it belongs on that interface, otherwise NULL. */
+/* Returns the lookup entry for `address` if it belongs on that interface, otherwise nullptr. */
 const struct lookup_entry *interfaces_find_address(struct keeper *keeper, unsigned ifindex,
                                                    const struct conf_address *address);
 /* Returns the first interface of the VIP that is not up, or else that of its first address. */
 struct interface *interfaces_first_down(struct keeper *keeper, unsigned vip);
-/* Returns the entry of that name, or NULL. */
+/* Returns the entry of that name, or nullptr. */
 struct interface *interfaces_find(struct keeper *keeper, const char *name);
 
 /* True if the configuration names no interface for the VIP, so the routing table determines it. */
@@ -73,5 +73,5 @@ bool interfaces_has_vip(struct keeper *keeper, unsigned vip, const struct interf
 unsigned interfaces_count_vips(struct keeper *keeper, const struct interface *interface,
                                bool *ret_by_route);
 
-/* Returns the first address of the VIP that another program has on this host, or NULL. */
+/* Returns the first address of the VIP that another program has on this host, or nullptr. */
 const struct address *interfaces_foreign_address(const struct keeper *keeper, unsigned vip);

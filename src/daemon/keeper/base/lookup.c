@@ -37,7 +37,7 @@ const struct lookup_entry *lookup_find(const struct lookup *lookup,
     const struct lookup_entry *ret =
         bsearch(&key, lookup->entries, lookup->count, sizeof(lookup->entries[0]), compare_entries);
 
-    while (ret != NULL && ret > lookup->entries && compare_entries(ret - 1, ret) == 0)
+    while (ret != nullptr && ret > lookup->entries && compare_entries(ret - 1, ret) == 0)
         ret--;
     return ret;
 }
@@ -48,7 +48,7 @@ const struct lookup_entry *lookup_next(const struct lookup *lookup,
     const struct lookup_entry *next = entry + 1;
 
     return next < lookup->entries + lookup->count && compare_entries(entry, next) == 0 ? next
-                                                                                       : NULL;
+                                                                                       : nullptr;
 }
 
 int lookup_in_vip(const struct conf *conf, unsigned vip, const struct conf_address *address)
@@ -66,5 +66,5 @@ const struct conf_address *lookup_node_address(const struct conf_node *node, uin
     for (unsigned i = 0; i < node->address_count; i++)
         if (node->addresses[i].family == family)
             return &node->addresses[i];
-    return NULL;
+    return nullptr;
 }

@@ -276,7 +276,7 @@ static void apply_offer(struct keeper *keeper)
     const bool verbose = keeper->reload.offer->setup.verbose != 0;
     struct new_tables *tables = calloc(1, sizeof(*tables));
 
-    if (tables == NULL) {
+    if (tables == nullptr) {
         log_error("out of memory");
         engine_link_fail(&keeper->engine);
         return;
@@ -292,11 +292,11 @@ void reconfigure_finish(struct keeper *keeper, int error)
     struct reload *reload = &keeper->reload;
 
     parent_link_receive(keeper); /* the parent writes to the keeper before the engine */
-    if (reload->offer == NULL)
+    if (reload->offer == nullptr)
         return;
     if (error == 0)
         apply_offer(keeper);
     free(reload->offer);
-    reload->offer = NULL;
+    reload->offer = nullptr;
     reload->answered++;
 }

@@ -7,7 +7,7 @@
 struct keeper;
 
 struct reload {
-    struct ipc_reload *offer; /* awaits the engine's decision; NULL: none */
+    struct ipc_reload *offer; /* awaits the engine's decision; nullptr: none */
     uint32_t generation;      /* number of reloads applied */
     uint32_t answered;        /* offers that the engine accepted or refused */
 };

@@ -65,6 +65,6 @@ void engine_link_set_expiry(struct engine_link *link, uint64_t at_ns)
                                                   .tv_nsec = (long)(value_ns % NS_PER_S)}};
 
     if (value_ns != link->expiry_ns)
-        (void)timerfd_settime(link->expiry_fd, TFD_TIMER_ABSTIME, &value, NULL);
+        (void)timerfd_settime(link->expiry_fd, TFD_TIMER_ABSTIME, &value, nullptr);
     link->expiry_ns = value_ns;
 }

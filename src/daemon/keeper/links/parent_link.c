@@ -43,11 +43,11 @@ int parent_link_begin(struct keeper *keeper)
 static bool read_message(struct keeper *keeper)
 {
     union ipc_parent_message *message = malloc(sizeof(*message));
-    const int type = message == NULL ? -ENOMEM
-                                     : ipc_receive(keeper->parent.fd, IPC_PARENT_TO_KEEPER, message,
-                                                   sizeof(*message));
+    const int type = message == nullptr ? -ENOMEM
+                                        : ipc_receive(keeper->parent.fd, IPC_PARENT_TO_KEEPER,
+                                                      message, sizeof(*message));
 
-    if (type == IPC_PARENT_RELOAD && keeper->reload.offer == NULL) {
+    if (type == IPC_PARENT_RELOAD && keeper->reload.offer == nullptr) {
         keeper->reload.offer = &message->reload;
         return true;
     }

@@ -36,7 +36,7 @@ static bool need_not_wait(const struct keeper *keeper, unsigned vip)
     const struct reload *reload = &keeper->reload;
 
     return keeper->services.checker_fd < 0 ||
-           (reload->offer != NULL && (reload->offer->change.vips >> vip & 1) != 0);
+           (reload->offer != nullptr && (reload->offer->change.vips >> vip & 1) != 0);
 }
 
 bool services_defer_reply(struct keeper *keeper, const struct ipc_message *request)
@@ -154,7 +154,7 @@ static uint64_t grace_end_of(const struct keeper *keeper, unsigned vip)
 
     if (keeper->conf.vips[vip].services.count == 0 || is_held(keeper, vip))
         return 0;
-    if (interfaces_foreign_address(keeper, vip) != NULL)
+    if (interfaces_foreign_address(keeper, vip) != nullptr)
         return CLOCK_NEVER_NS;
     if (end_ns == CLOCK_NEVER_NS)
         return clock_now_ns() + GRACE_NS;

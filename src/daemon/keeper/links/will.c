@@ -44,9 +44,9 @@ int will_open(struct will *will, const struct conf *conf, unsigned self)
 
 void will_close(struct will *will)
 {
-    for (unsigned i = 0; will->conf != NULL && i < CONF_PATHS_MAX; i++)
+    for (unsigned i = 0; will->conf != nullptr && i < CONF_PATHS_MAX; i++)
         fd_close(&will->fds[i]);
-    will->conf = NULL;
+    will->conf = nullptr;
 }
 
 void will_deposit(struct will *will, const struct ipc_will *one)
@@ -111,7 +111,7 @@ unsigned will_send(const struct will *will)
         if (sent > notified)
             notified = sent;
         if (notified > 0 && round + 1 < ROUNDS)
-            (void)poll(NULL, 0, (int)(spacing_ns / NS_PER_MS));
+            (void)poll(nullptr, 0, (int)(spacing_ns / NS_PER_MS));
     }
     return notified;
 }

@@ -198,9 +198,9 @@ static void put_outgoing(struct transaction *work, const struct mac_plan *plan, 
     transaction_add_set(work,
                         expiring_set(work, SET_HELD, TRANSACTION_TYPE_IFINDEX, sizeof(uint32_t)));
     transaction_add_addresses(work, plan->conf, plan->vip);
-    transaction_add_chain(work, CHAIN_SWITCH, NULL);
-    transaction_add_chain(work, CHAIN_ARP, NULL);
-    transaction_add_chain(work, CHAIN_ND, NULL);
+    transaction_add_chain(work, CHAIN_SWITCH, nullptr);
+    transaction_add_chain(work, CHAIN_ARP, nullptr);
+    transaction_add_chain(work, CHAIN_ND, nullptr);
     for (unsigned command = MAC_HOLD; command <= MAC_RELEASE; command++) {
         struct nftnl_rule *rule = add_command_rule(work, plan, (enum mac_command)command);
 
@@ -291,14 +291,14 @@ static void mute_nd(struct transaction *work, uint8_t type, uint8_t option, cons
  * table. */
 static void put_mute(struct transaction *work)
 {
-    transaction_add_chain(work, CHAIN_MUTE, NULL);
+    transaction_add_chain(work, CHAIN_MUTE, nullptr);
     struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_MUTE);
     expression_load_meta(rule, NFT_META_SKUID);
     expression_compare(rule, NFT_CMP_NEQ, &(uint32_t){UINT32_MAX}, sizeof(uint32_t));
     expression_load_meta(rule, NFT_META_OIF);
     (void)remember_key(rule, SET_HELD, 0);
-    expression_verdict(rule, NF_ACCEPT, NULL);
-    expression_verdict(transaction_add_rule(work, CHAIN_MUTE), NF_DROP, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
+    expression_verdict(transaction_add_rule(work, CHAIN_MUTE), NF_DROP, nullptr);
 }
 
 /* The guard stays active MAC_RULES_HOLD_MS longer than the address lifetime: the addresses may be
@@ -389,7 +389,7 @@ static void put_receive_chain(struct transaction *work, const char *map)
         nftnl_expr_set_u32(expression_look_up(rule, map), NFTNL_EXPR_LOOKUP_DREG, NFT_REG_1);
         (void)expression_store(rule, FIELD_MAC_DESTINATION);
         set_type_host(rule);
-        expression_verdict(rule, NF_ACCEPT, NULL);
+        expression_verdict(rule, NF_ACCEPT, nullptr);
     }
 }
 
@@ -397,13 +397,13 @@ static void put_receive_chain(struct transaction *work, const char *map)
  * traffic from local guests must then be forwarded there. */
 static void put_bridge_input(struct transaction *work, const uint8_t *mac)
 {
-    const struct transaction_hook hook = {HOOK_BRIDGE_INPUT, PRIORITY, NULL};
+    const struct transaction_hook hook = {HOOK_BRIDGE_INPUT, PRIORITY, nullptr};
 
-    transaction_add_chain(work, CHAIN_RECEIVE, NULL);
+    transaction_add_chain(work, CHAIN_RECEIVE, nullptr);
     put_receive_chain(work, SET_HELD);
     struct nftnl_rule *rule = transaction_add_rule(work, CHAIN_RECEIVE);
     match_in_set(rule, FIELD_MAC_DESTINATION, SET_MOVED);
-    expression_verdict(rule, NF_ACCEPT, NULL);
+    expression_verdict(rule, NF_ACCEPT, nullptr);
     put_receive_chain(work, SET_RELEASED);
 
     transaction_add_chain(work, "prerouting", &hook);
@@ -419,14 +419,14 @@ static void put_bridge_input(struct transaction *work, const uint8_t *mac)
 
 void mac_rules_put_bridge(struct transaction *work, const struct mac_plan *plan)
 {
-    const struct transaction_hook hook = {HOOK_BRIDGE_OUTPUT, PRIORITY, NULL};
+    const struct transaction_hook hook = {HOOK_BRIDGE_OUTPUT, PRIORITY, nullptr};
 
     add_port_map(work, SET_HELD);
     add_port_map(work, SET_RELEASED);
     transaction_add_set(work, expiring_set(work, SET_MOVED, TRANSACTION_TYPE_MAC, ETH_ALEN));
     put_bridge_input(work, vip_conf_of(plan)->mac);
 
-    transaction_add_chain(work, CHAIN_SWITCH, NULL);
+    transaction_add_chain(work, CHAIN_SWITCH, nullptr);
     for (size_t i = 0; i < VLAN_TAG_COUNT; i++)
         put_port_commands(work, plan, vlan_tags[i]);
     transaction_add_chain(work, "output", &hook);
@@ -454,7 +454,7 @@ static void note_table(void *arg, struct nlmsghdr *message)
     char guard[MAC_RULES_NAME_BYTES];
     char link[MAC_RULES_NAME_BYTES];
 
-    if (name == NULL || nla_strlcpy(guard, name, sizeof(guard)) >= sizeof(guard) ||
+    if (name == nullptr || nla_strlcpy(guard, name, sizeof(guard)) >= sizeof(guard) ||
         strncmp(guard, MAC_RULES_GUARD_PREFIX, prefix) != 0)
         return;
     (void)snprintf(link, sizeof(link), "%s%s", MAC_RULES_PREFIX, guard + prefix);
@@ -505,7 +505,7 @@ int mac_rules_remove_guards(void)
     struct leftovers *found = calloc(1, sizeof(*found));
     struct utsname system;
 
-    if (found == NULL)
+    if (found == nullptr)
         return -ENOMEM;
     found->has_mark = uname(&system) < 0 || kernel_release_has_mark(system.release);
     int result = netlink_open(&found->route, NETLINK_ROUTE);

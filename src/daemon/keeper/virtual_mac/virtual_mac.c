@@ -326,8 +326,8 @@ static void update_tables(struct keeper *keeper)
     for (unsigned vip = 0; vip < VIPS_MAX; vip++)
         if (hash_settings(keeper, vip) != keeper->virtual_macs.vips[vip].fingerprint)
             stale |= UINT32_C(1) << vip;
-    char *buffer = stale == 0 ? NULL : malloc(NETLINK_SEND_BYTES);
-    if (buffer == NULL)
+    char *buffer = stale == 0 ? nullptr : malloc(NETLINK_SEND_BYTES);
+    if (buffer == nullptr)
         return;
     EACH_BIT (vip, stale)
         delete_tables(keeper, &keeper->virtual_macs.vips[vip], buffer);
@@ -341,7 +341,7 @@ static void restore_guard(struct keeper *keeper, unsigned vip)
     const struct mac_plan plan = plan_of(keeper, vip);
     char *buffer = malloc(NETLINK_SEND_BYTES);
 
-    if (buffer == NULL)
+    if (buffer == nullptr)
         return;
     create_guard(keeper, &plan, buffer);
     free(buffer);
@@ -384,7 +384,7 @@ void virtual_mac_close(struct keeper *keeper)
 {
     char *buffer = malloc(NETLINK_SEND_BYTES);
 
-    for (unsigned vip = 0; buffer != NULL && vip < VIPS_MAX; vip++)
+    for (unsigned vip = 0; buffer != nullptr && vip < VIPS_MAX; vip++)
         delete_guard(keeper, &keeper->virtual_macs.vips[vip], buffer);
     free(buffer);
 }
@@ -496,5 +496,5 @@ const uint8_t *virtual_mac_in_use(const struct keeper *keeper, unsigned vip)
 {
     const struct virtual_mac *state = &keeper->virtual_macs.vips[vip];
 
-    return state->phase == VIRTUAL_MAC_HELD ? state->mac : NULL;
+    return state->phase == VIRTUAL_MAC_HELD ? state->mac : nullptr;
 }

@@ -69,5 +69,5 @@ void virtual_mac_step(struct keeper *keeper);
  * to a bridge. */
 void virtual_mac_note_link(struct keeper *keeper);
 
-/* Returns the virtual MAC address if it is active for the VIP, otherwise NULL. */
+/* Returns the virtual MAC address if it is active for the VIP, otherwise nullptr. */
 const uint8_t *virtual_mac_in_use(const struct keeper *keeper, unsigned vip);

@@ -33,7 +33,7 @@ void overhear_update(struct overhear *overhear, const struct conf *conf, unsigne
         if (!conf->is_open)
             close_socket(overhear, i);
         if (overhear->is_wanted[i] || !conf->is_open || !may_listen ||
-            lookup_node_address(&conf->nodes[self], KEEPER_FAMILY(i)) == NULL)
+            lookup_node_address(&conf->nodes[self], KEEPER_FAMILY(i)) == nullptr)
             continue;
         overhear->is_wanted[i] = true;
         overhear->fds[i] =

@@ -59,7 +59,7 @@ void pinger_send(struct keeper *keeper, const struct ipc_message *request)
         return;
     ping.kind = PING_TO_HOLDER;
     address = lookup_node_address(&conf->nodes[request->node], address->family);
-    if (address != NULL)
+    if (address != nullptr)
         (void)send_to(keeper, address, &ping);
 }
 
@@ -88,7 +88,7 @@ static void send_confirmation(const struct keeper *keeper, const struct conf_nod
     const struct conf_address *address = lookup_node_address(standby, family);
 
     ping.kind = PING_CONFIRMATION;
-    (void)send_to(keeper, address != NULL ? address : &standby->addresses[0], &ping);
+    (void)send_to(keeper, address != nullptr ? address : &standby->addresses[0], &ping);
 }
 
 /* Returns the enum ping_result to report, or 0 if the message is irrelevant to a standby. */

@@ -75,7 +75,7 @@ static uint32_t find_vips(const struct lookup *lookup, const struct vrrp_advert 
 
     for (unsigned i = 0; i < advert->address_count; i++)
         for (const struct lookup_entry *entry = lookup_find(lookup, &advert->addresses[i]);
-             entry != NULL; entry = lookup_next(lookup, entry))
+             entry != nullptr; entry = lookup_next(lookup, entry))
             vips |= UINT32_C(1) << entry->vip;
     return vips;
 }

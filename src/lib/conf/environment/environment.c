@@ -43,7 +43,7 @@ static int set_peer(struct conf_target *target, const struct conf_place *place, 
     const size_t length = strcspn(text, "="); /* ADDRESS, ADDRESS=PRIORITY or ADDRESS=witness */
     (void)snprintf(host, sizeof(host), "%.*s", (int)length, text);
     if (conf_value_node_address(place, host, &address) < 0) {
-        if (isalpha((unsigned char)host[0]) != 0 && strchr(host, ':') == NULL)
+        if (isalpha((unsigned char)host[0]) != 0 && strchr(host, ':') == nullptr)
             (void)buffer_append_or_mark(
                 place->error->text, sizeof(place->error->text),
                 "; an open cluster needs no list, and takes host names in " PREFIX "JOIN");
@@ -81,7 +81,7 @@ static int set_named_priority(struct conf_target *target, const struct conf_plac
 
 struct variable {
     const char *name;
-    conf_setter *set;         /* NULL: set the key that names this variable in conf_keywords */
+    conf_setter *set;         /* nullptr: set the key that names this variable in conf_keywords */
     enum image_role fallback; /* the KEEPALIVED_* variables that apply if this one is not set */
     bool is_list;             /* `set` is called for each item */
     bool needs_vip;           /* it adds a check that does not apply to a pool */
@@ -94,12 +94,12 @@ static int set_config(struct conf_target *target, const struct conf_place *place
 {
     static const char *const inside[] = {PREFIX "INTERVAL",   PREFIX "PEERS",       PREFIX "JOIN",
                                          PREFIX "PRIORITIES", PREFIX "VIRTUAL_IPS", PREFIX "POOL"};
-    if (strpbrk(text, "={") == NULL)
+    if (strpbrk(text, "={") == nullptr)
         return conf_fail(place,
                          "takes the text of a configuration, not a path; to read a file, unset "
                          "the variable, and pass -c FILE or mount it at " CONF_FILE_DEFAULT);
     for (size_t i = 0; i < ARRAY_SIZE(inside); i++)
-        if (getenv(inside[i]) != NULL)
+        if (getenv(inside[i]) != nullptr)
             return conf_fail(place,
                              "contains the whole configuration; move the setting of %s into it",
                              inside[i]);
@@ -110,7 +110,7 @@ static int set_config(struct conf_target *target, const struct conf_place *place
 static int set_key(struct conf_target *target, const struct conf_place *place, const char *text)
 {
     struct conf *conf = &target->draft->conf;
-    if (getenv(PREFIX "KEY_FILE") != NULL)
+    if (getenv(PREFIX "KEY_FILE") != nullptr)
         return conf_fail(place, "set either " PREFIX "KEY or " PREFIX "KEY_FILE, not both");
     if ((text[0] == '/' || text[0] == '.') && !secret_has_any(text))
         return conf_fail(place,
@@ -138,7 +138,7 @@ static bool is_from_kubernetes(const char *entry)
     regex_t pattern;
     if (regcomp(&pattern, KUBERNETES_PATTERN, REG_EXTENDED | REG_NOSUB) != 0)
         return false;
-    const bool matches = regexec(&pattern, entry, 0, NULL, 0) == 0;
+    const bool matches = regexec(&pattern, entry, 0, nullptr, 0) == 0;
     regfree(&pattern);
     return matches;
 }
@@ -218,27 +218,27 @@ static const struct variable variables[] = {
     {.name = PREFIX "NODE"},
 };
 
-/* Returns the variable at `index`. Past the last variable, the result's name is NULL. */
+/* Returns the variable at `index`. Past the last variable, the result's name is nullptr. */
 static struct variable variable_at(size_t index)
 {
     const size_t listed = ARRAY_SIZE(variables);
     if (index < listed)
         return variables[index];
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
-        bool is_unlisted = key->variable != NULL;
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
+        bool is_unlisted = key->variable != nullptr;
         for (size_t i = 0; i < listed && is_unlisted; i++)
             is_unlisted = strcmp(variables[i].name, key->variable) != 0;
         if (is_unlisted && index-- == listed)
             return (struct variable){.name = key->variable};
     }
-    return (struct variable){.name = NULL};
+    return (struct variable){.name = nullptr};
 }
 
 /* Sets the key that belongs to the variable place->key. A VIP key is set in every VIP. */
 static int set_keyword(struct conf_target *target, const struct conf_place *place, const char *text)
 {
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
-        if (key->variable != NULL && strcmp(key->variable, place->key) == 0)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
+        if (key->variable != nullptr && strcmp(key->variable, place->key) == 0)
             return key->section == CONF_SECTION_VIP ? conf_set_all_vips(target, place, key, text)
                                                     : conf_set(target, place, key, text);
     return 0;
@@ -247,24 +247,25 @@ static int set_keyword(struct conf_target *target, const struct conf_place *plac
 /* Returns true for a variable that is left over from the VIP that a pool has replaced. */
 static bool is_unused(const struct variable *variable)
 {
-    return variable->needs_vip && getenv(variable->name) != NULL && getenv(PREFIX "POOL") != NULL &&
-           getenv(PREFIX "VIRTUAL_IPS") == NULL && !conf_keepalived_is_set();
+    return variable->needs_vip && getenv(variable->name) != nullptr &&
+           getenv(PREFIX "POOL") != nullptr && getenv(PREFIX "VIRTUAL_IPS") == nullptr &&
+           !conf_keepalived_is_set();
 }
 
 static int apply_variable(const struct variable *variable, struct conf_target *target)
 {
-    const struct conf_place place = {NULL, 0, variable->name, target->draft->error};
-    if (getenv(variable->name) == NULL) {
+    const struct conf_place place = {nullptr, 0, variable->name, target->draft->error};
+    if (getenv(variable->name) == nullptr) {
         if (variable->fallback != IMAGE_UNUSED && conf_keepalived_is_set())
             return conf_keepalived_apply(variable->fallback, target);
-        if (variable->required != NULL && getenv(PREFIX "CONFIG") == NULL &&
-            getenv(PREFIX "POOL") == NULL)
+        if (variable->required != nullptr && getenv(PREFIX "CONFIG") == nullptr &&
+            getenv(PREFIX "POOL") == nullptr)
             return conf_fail(&place, "not set; example: %s", variable->required);
         return 0;
     }
-    conf_setter *set = variable->set != NULL ? variable->set : set_keyword;
+    conf_setter *set = variable->set != nullptr ? variable->set : set_keyword;
     char *text = conf_environment_value(variable->name);
-    if (text == NULL)
+    if (text == nullptr)
         return conf_fail(&place, "out of memory");
     int result;
     if (text[0] == '\0')
@@ -283,9 +284,9 @@ static int apply_variable(const struct variable *variable, struct conf_target *t
  * end. */
 static bool next_variable_name(char *const **entry, char ret[static NAME_MAX_SHOWN + 1])
 {
-    while (*entry != NULL && **entry != NULL && strncmp(**entry, PREFIX, strlen(PREFIX)) != 0)
+    while (*entry != nullptr && **entry != nullptr && strncmp(**entry, PREFIX, strlen(PREFIX)) != 0)
         (*entry)++;
-    if (*entry == NULL || **entry == NULL)
+    if (*entry == nullptr || **entry == nullptr)
         return false;
     const size_t length = strcspn(**entry, "=");
     (void)snprintf(ret, NAME_MAX_SHOWN + 1, "%.*s",
@@ -296,23 +297,23 @@ static bool next_variable_name(char *const **entry, char ret[static NAME_MAX_SHO
 static const char *suggest_name(const char *name)
 {
     struct conf_nearest nearest = {0};
-    for (size_t i = 0; variable_at(i).name != NULL; i++)
+    for (size_t i = 0; variable_at(i).name != nullptr; i++)
         conf_nearest_try(&nearest, name + strlen(PREFIX), variable_at(i).name + strlen(PREFIX));
-    return nearest.word != NULL ? nearest.word - strlen(PREFIX) : NULL;
+    return nearest.word != nullptr ? nearest.word - strlen(PREFIX) : nullptr;
 }
 
 static int check_name(struct conf_draft *draft, const char *name)
 {
-    struct conf_place place = {NULL, 0, name, draft->error};
+    struct conf_place place = {nullptr, 0, name, draft->error};
     char names[400] = "";
-    for (size_t i = 0; variable_at(i).name != NULL; i++) {
+    for (size_t i = 0; variable_at(i).name != nullptr; i++) {
         if (strcmp(name, variable_at(i).name) == 0)
             return 0;
         (void)buffer_append_or_mark(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
                                     variable_at(i).name + strlen(PREFIX));
     }
     const char *suggestion = suggest_name(name);
-    if (suggestion != NULL)
+    if (suggestion != nullptr)
         return conf_fail(&place,
                          "unknown variable; did you mean %s? Valid names after " PREFIX ": %s",
                          suggestion, names);
@@ -336,14 +337,14 @@ int conf_environment_read(struct conf_draft *draft)
     if (check_names(draft) < 0)
         return -1;
     struct conf_target target = {.draft = draft};
-    for (size_t i = 0; variable_at(i).name != NULL; i++) {
+    for (size_t i = 0; variable_at(i).name != nullptr; i++) {
         const struct variable variable = variable_at(i);
         if (!is_unused(&variable) && apply_variable(&variable, &target) < 0)
             return -1;
     }
     if (conf_keepalived_is_set() && conf_keepalived_finish(&target) < 0)
         return -1;
-    struct conf_place place = {NULL, 0, NULL, draft->error};
+    struct conf_place place = {nullptr, 0, nullptr, draft->error};
     if (draft->conf.key_file[0] == '\0' && draft->conf.key_text[0] == '\0')
         return conf_fail(&place,
                          PREFIX "KEY or " PREFIX "KEY_FILE is required; generate a key with "
@@ -354,18 +355,18 @@ int conf_environment_read(struct conf_draft *draft)
 
 const char *conf_environment_selector(void)
 {
-    return getenv("VIPGOSSIP_CONFIG") != NULL ? "VIPGOSSIP_CONFIG" : "VIPGOSSIP_PEERS";
+    return getenv("VIPGOSSIP_CONFIG") != nullptr ? "VIPGOSSIP_CONFIG" : "VIPGOSSIP_PEERS";
 }
 
 bool conf_environment_is_used(void)
 {
-    return getenv(conf_environment_selector()) != NULL;
+    return getenv(conf_environment_selector()) != nullptr;
 }
 
 bool conf_environment_is_source(void)
 {
-    const bool has_vip = getenv(PREFIX "VIRTUAL_IPS") != NULL || getenv(PREFIX "POOL") != NULL ||
-                         conf_keepalived_is_set();
+    const bool has_vip = getenv(PREFIX "VIRTUAL_IPS") != nullptr ||
+                         getenv(PREFIX "POOL") != nullptr || conf_keepalived_is_set();
     return conf_environment_is_used() || (has_vip && access(CONF_FILE_DEFAULT, F_OK) != 0);
 }
 
@@ -376,12 +377,12 @@ bool conf_environment_may_lack_self(void)
 
 bool conf_environment_has_keepalived_vips(void)
 {
-    return getenv(PREFIX "VIRTUAL_IPS") == NULL && conf_keepalived_is_set();
+    return getenv(PREFIX "VIRTUAL_IPS") == nullptr && conf_keepalived_is_set();
 }
 
 bool conf_environment_guesses_interface(void)
 {
-    return getenv(PREFIX "INTERFACE") == NULL && conf_keepalived_is_set() &&
+    return getenv(PREFIX "INTERFACE") == nullptr && conf_keepalived_is_set() &&
            conf_environment_is_source();
 }
 
@@ -398,7 +399,7 @@ void conf_environment_notes(const char *file, conf_noter *note, void *arg)
 
     if (conf_environment_ignored(file, ignored, sizeof(ignored)))
         note(arg, ignored);
-    if (file != NULL)
+    if (file != nullptr)
         return;
     conf_keepalived_notes(&notes);
     for (size_t i = 0; i < ARRAY_SIZE(variables); i++)
@@ -424,19 +425,20 @@ void conf_environment_wipe_key(void)
 
 bool conf_environment_ignored(const char *file, char *text, size_t size)
 {
-    const char *prefix = file != NULL ? "" : "ignoring the service variables set by Kubernetes: ";
+    const char *prefix =
+        file != nullptr ? "" : "ignoring the service variables set by Kubernetes: ";
     char name[NAME_MAX_SHOWN + 1];
     unsigned count = 0;
     text[0] = '\0';
     for (char *const *entry = environ; next_variable_name(&entry, name); entry++) {
-        const char *suggestion = file != NULL ? suggest_name(name) : NULL;
-        if (strcmp(name, PREFIX "NODE") == 0 || is_from_kubernetes(*entry) != (file == NULL))
+        const char *suggestion = file != nullptr ? suggest_name(name) : nullptr;
+        if (strcmp(name, PREFIX "NODE") == 0 || is_from_kubernetes(*entry) != (file == nullptr))
             continue;
         (void)buffer_append_or_mark(text, size, "%s%s", count++ > 0 ? ", " : prefix, name);
-        if (suggestion != NULL && strcmp(suggestion, name) != 0)
+        if (suggestion != nullptr && strcmp(suggestion, name) != 0)
             (void)buffer_append_or_mark(text, size, " (did you mean %s?)", suggestion);
     }
-    if (count == 0 || file == NULL)
+    if (count == 0 || file == nullptr)
         return count > 0;
     (void)buffer_append_or_mark(text, size, " %s ignored: ", count == 1 ? "is" : "are");
     if (strcmp(file, CONF_FILE_DEFAULT) == 0 && access(file, F_OK) < 0)

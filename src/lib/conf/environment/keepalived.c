@@ -63,7 +63,7 @@ static size_t name_length(const char *entry)
 
 static void free_variables(struct image_variable *all)
 {
-    while (all != NULL) {
+    while (all != nullptr) {
         struct copy *copy = (struct copy *)all;
 
         all = all->next;
@@ -72,21 +72,21 @@ static void free_variables(struct image_variable *all)
     }
 }
 
-/* Returns the variables in the order of the environment. NULL: none, or out of memory. */
+/* Returns the variables in the order of the environment. nullptr: none, or out of memory. */
 static struct image_variable *read_variables(void)
 {
-    struct image_variable *ret = NULL, **end = &ret;
+    struct image_variable *ret = nullptr, **end = &ret;
 
-    for (char *const *entry = environ; entry != NULL && *entry != NULL; entry++) {
+    for (char *const *entry = environ; entry != nullptr && *entry != nullptr; entry++) {
         const size_t length = name_length(*entry);
         if (length == 0)
             continue;
         const char *text = *entry + length + 1;
         const size_t text_length = image_trim(&text);
         struct copy *copy = calloc(1, sizeof(*copy) + text_length + 1);
-        if (copy == NULL) {
+        if (copy == nullptr) {
             free_variables(ret);
-            return NULL;
+            return nullptr;
         }
         memcpy(copy->name, *entry, length);
         memcpy(copy->text, text, text_length);
@@ -105,9 +105,9 @@ static bool enables_the_others(enum image_role role)
 
 bool conf_keepalived_is_set(void)
 {
-    if (getenv("VIPGOSSIP_CONFIG") != NULL)
+    if (getenv("VIPGOSSIP_CONFIG") != nullptr)
         return false;
-    for (char *const *entry = environ; entry != NULL && *entry != NULL; entry++)
+    for (char *const *entry = environ; entry != nullptr && *entry != nullptr; entry++)
         if (enables_the_others(image_find(*entry, name_length(*entry))->role))
             return true;
     return false;
@@ -116,22 +116,23 @@ bool conf_keepalived_is_set(void)
 const char *conf_keepalived_file(void)
 {
     const char *named = getenv(IMAGE_PREFIX "CONF");
-    if (named != NULL && named[0] == '/' && access(named, F_OK) == 0)
+    if (named != nullptr && named[0] == '/' && access(named, F_OK) == 0)
         return named;
     for (size_t i = 0; i < ARRAY_SIZE(files); i++)
         if (access(files[i], F_OK) == 0)
             return files[i];
-    return NULL;
+    return nullptr;
 }
 
 /* --- the settings --- */
 
-/* Passes the value of a variable to `set`, unless the variable is NULL. */
+/* Passes the value of a variable to `set`, unless the variable is nullptr. */
 static int apply(const struct image_variable *one, conf_setter *set, struct conf_target *target)
 {
-    if (one == NULL)
+    if (one == nullptr)
         return 0;
-    return set(target, &(struct conf_place){NULL, 0, one->name, target->draft->error}, one->text);
+    return set(target, &(struct conf_place){nullptr, 0, one->name, target->draft->error},
+               one->text);
 }
 
 /* Adds the peers. The list may include the local node, and may contain duplicates. */
@@ -158,27 +159,27 @@ static bool lists_nodes(const struct image_variable *one)
 static int find_nodes(const struct image_variable *all, struct conf_target *target)
 {
     struct conf *conf = &target->draft->conf;
-    for (const struct image_variable *one = all; one != NULL; one = one->next)
+    for (const struct image_variable *one = all; one != nullptr; one = one->next)
         if (lists_nodes(one) && apply(one, set_peers, target) < 0)
             return -1;
     if (conf->node_count > 0)
         return conf_variable_apply("VIPGOSSIP_NODE", set_peers, target);
     /* Several groups on one link may share a password; their router ids tell them apart. */
-    if (image_router_id(all) != 0 && getenv("VIPGOSSIP_CLUSTER") == NULL)
+    if (image_router_id(all) != 0 && getenv("VIPGOSSIP_CLUSTER") == nullptr)
         (void)snprintf(conf->cluster, sizeof(conf->cluster), "vrid-%u", image_router_id(all));
     return 0;
 }
 
 static int find_virtual_ips(const struct image_variable *all, struct conf_target *target)
 {
-    const struct conf_place place = {NULL, 0, IMAGE_PREFIX "VIRTUAL_IPS", target->draft->error};
+    const struct conf_place place = {nullptr, 0, IMAGE_PREFIX "VIRTUAL_IPS", target->draft->error};
     struct conf_virtuals list = {.interface = image_text(all, IMAGE_INTERFACE, "")};
     EACH_VARIABLE (one, all, IMAGE_ADDRESSES) {
-        const struct conf_place own = {NULL, 0, one->name, place.error};
+        const struct conf_place own = {nullptr, 0, one->name, place.error};
         if (conf_virtual_read(&list, &own, one->text) < 0)
             return -1;
     }
-    if (list.count == 0 && getenv("VIPGOSSIP_POOL") != NULL)
+    if (list.count == 0 && getenv("VIPGOSSIP_POOL") != nullptr)
         return 0;
     return list.count > 0 ? conf_virtual_apply(&list, target, &place)
                           : conf_fail(&place, "not set; example: 192.168.4.3");
@@ -188,7 +189,7 @@ static int find_virtual_ips(const struct image_variable *all, struct conf_target
  * Returns 0 to leave the priority as it is. */
 static uint8_t listed_node_priority(enum image_state state)
 {
-    if (state == IMAGE_NO_STATE || getenv("VIPGOSSIP_PRIORITIES") != NULL)
+    if (state == IMAGE_NO_STATE || getenv("VIPGOSSIP_PRIORITIES") != nullptr)
         return 0;
     return state == IMAGE_MASTER ? CONF_PRIORITY_DEFAULT + 1 : CONF_PRIORITY_DEFAULT - 1;
 }
@@ -197,14 +198,14 @@ static uint8_t listed_node_priority(enum image_state state)
 static bool is_priority_listed(void)
 {
     const char *peers = getenv("VIPGOSSIP_PEERS");
-    return peers != NULL && strchr(peers, '=') != NULL;
+    return peers != nullptr && strchr(peers, '=') != nullptr;
 }
 
 static int find_priority(const struct image_variable *all, struct conf_target *target)
 {
     if (is_priority_listed())
         return 0;
-    target->draft->conf.self_priority = getenv("VIPGOSSIP_PEERS") != NULL
+    target->draft->conf.self_priority = getenv("VIPGOSSIP_PEERS") != nullptr
                                             ? listed_node_priority(image_state(all))
                                             : image_default_priority(all);
     return apply(image_get(all, IMAGE_PRIORITY), conf_environment_priority, target);
@@ -242,7 +243,7 @@ static int set_password(struct conf_target *target, const struct conf_place *pla
         return conf_fail(place, "this is the publicly known default of a keepalived image; set "
                                 "VIPGOSSIP_KEY to your own key, the same on every node");
     (void)snprintf(label, sizeof(label), "vipgossip password %s", conf->cluster);
-    (void)crypto_generichash(salt, sizeof(salt), (const uint8_t *)label, strlen(label), NULL, 0);
+    (void)crypto_generichash(salt, sizeof(salt), (const uint8_t *)label, strlen(label), nullptr, 0);
     if (sodium_init() < 0 ||
         crypto_pwhash(key, sizeof(key), text, strlen(text), salt, PASSWORD_ROUNDS, PASSWORD_MEMORY,
                       crypto_pwhash_ALG_ARGON2ID13) != 0)
@@ -255,7 +256,7 @@ static int set_password(struct conf_target *target, const struct conf_place *pla
 
 static int find_key(const struct image_variable *all, struct conf_target *target)
 {
-    if (getenv("VIPGOSSIP_KEY_FILE") != NULL)
+    if (getenv("VIPGOSSIP_KEY_FILE") != nullptr)
         return 0;
     EACH_VARIABLE (one, all, IMAGE_PASSWORD)
         if (apply(one, set_password, target) < 0)
@@ -265,8 +266,8 @@ static int find_key(const struct image_variable *all, struct conf_target *target
 
 static bool lists_peers(const struct image_variable *all)
 {
-    return image_next(all, IMAGE_PEERS) != NULL || image_next(all, IMAGE_SOURCE) != NULL ||
-           getenv("VIPGOSSIP_PEERS") != NULL;
+    return image_next(all, IMAGE_PEERS) != nullptr || image_next(all, IMAGE_SOURCE) != nullptr ||
+           getenv("VIPGOSSIP_PEERS") != nullptr;
 }
 
 /* Derives a port from the router id, as two containers on one host need different ports. Returns 0
@@ -296,7 +297,7 @@ static int run_finder(finder *find, struct conf_target *target)
 {
     const struct conf_place place = {.error = target->draft->error};
     struct image_variable *all = read_variables();
-    const int result = all != NULL ? find(all, target) : conf_fail(&place, "out of memory");
+    const int result = all != nullptr ? find(all, target) : conf_fail(&place, "out of memory");
 
     free_variables(all);
     return result;
@@ -310,7 +311,7 @@ int conf_keepalived_apply(enum image_role role, struct conf_target *target)
         [IMAGE_INTERFACE] = find_interface, [IMAGE_ROUTER_ID] = find_port,
     };
 
-    assert(finders[role] != NULL);
+    assert(finders[role] != nullptr);
     return run_finder(finders[role], target);
 }
 
@@ -347,8 +348,8 @@ static int finish(const struct image_variable *all, struct conf_target *target)
         return -1;
     if (keepalived_notify_runs(all))
         tolerate_pauses(all, conf);
-    conf->heeds_promoter = image_has_nopreempt(all) && getenv("VIPGOSSIP_PREEMPT") == NULL;
-    if (getenv("VIPGOSSIP_PREEMPT_DELAY") != NULL)
+    conf->heeds_promoter = image_has_nopreempt(all) && getenv("VIPGOSSIP_PREEMPT") == nullptr;
+    if (getenv("VIPGOSSIP_PREEMPT_DELAY") != nullptr)
         return 0;
     conf->may_promote = conf->heeds_promoter && keepalived_notify_runs(all);
     /* A delay stands for nopreempt, because `preempt` would have to match on all nodes. */
@@ -376,15 +377,15 @@ static bool uses_password(const struct image_variable *all)
 {
     const struct image_variable *password = image_next(all, IMAGE_PASSWORD);
 
-    return getenv("VIPGOSSIP_KEY") == NULL && getenv("VIPGOSSIP_KEY_FILE") == NULL &&
-           password != NULL && !is_default_password(password->text);
+    return getenv("VIPGOSSIP_KEY") == nullptr && getenv("VIPGOSSIP_KEY_FILE") == nullptr &&
+           password != nullptr && !is_default_password(password->text);
 }
 
 void conf_keepalived_wipe_password(void)
 {
     char name[NAME_BYTES];
 
-    for (const struct image_row *row = image_rows; row->name != NULL; row++) {
+    for (const struct image_row *row = image_rows; row->name != nullptr; row++) {
         (void)snprintf(name, sizeof(name), IMAGE_PREFIX "%s", row->name);
         if (row->role == IMAGE_PASSWORD)
             conf_variable_wipe(name);
@@ -395,30 +396,30 @@ void conf_keepalived_wipe_password(void)
 
 bool conf_keepalived_dropped_script(struct conf_dropped_script *ret)
 {
-    struct image_variable *all = conf_keepalived_is_set() ? read_variables() : NULL;
+    struct image_variable *all = conf_keepalived_is_set() ? read_variables() : nullptr;
     const bool is_dropped = keepalived_notify_find_dropped(all, ret);
 
     free_variables(all);
     return is_dropped;
 }
 
-/* Returns why a known variable is not needed, or NULL if it is used. */
+/* Returns why a known variable is not needed, or nullptr if it is used. */
 static const char *why_not_needed(const struct image_variable *all,
                                   const struct image_variable *one)
 {
-    const bool has_priority = image_get(all, IMAGE_PRIORITY) != NULL ||
-                              getenv("VIPGOSSIP_PRIORITY") != NULL || is_priority_listed();
+    const bool has_priority = image_get(all, IMAGE_PRIORITY) != nullptr ||
+                              getenv("VIPGOSSIP_PRIORITY") != nullptr || is_priority_listed();
 
     if (one->row->role == IMAGE_STATE && has_priority)
         return "the live node with the highest priority holds the address";
     if (one->row->role == IMAGE_ADVERT && keepalived_notify_runs(all))
-        return NULL;
+        return nullptr;
     if (image_is_idle(all, one))
         return IMAGE_PREFIX "CHECK_PORT is not set";
     return one->row->why;
 }
 
-/* Returns the variable that is used instead of this one, or NULL. */
+/* Returns the variable that is used instead of this one, or nullptr. */
 static const char *find_override(const struct image_variable *one)
 {
     static const char *const names[IMAGE_ROLES] = {[IMAGE_PEERS] = "VIPGOSSIP_PEERS",
@@ -426,21 +427,21 @@ static const char *find_override(const struct image_variable *one)
                                                    [IMAGE_PRIORITY] = "VIPGOSSIP_PRIORITY"};
     const char *name = names[one->row->role];
 
-    if (getenv("VIPGOSSIP_CONFIG") != NULL)
+    if (getenv("VIPGOSSIP_CONFIG") != nullptr)
         return "VIPGOSSIP_CONFIG";
-    return name != NULL && getenv(name) != NULL ? name : NULL;
+    return name != nullptr && getenv(name) != nullptr ? name : nullptr;
 }
 
 static void note_variable(const struct image_variable *all, const struct image_variable *one,
                           const struct notes *notes)
 {
-    if (one->row->name == NULL)
+    if (one->row->name == nullptr)
         conf_note(notes,
                   "%s is ignored: vipgossip has no equivalent variable (see man vipgossip.conf)",
                   one->name);
-    else if (one->row->replacement != NULL)
+    else if (one->row->replacement != nullptr)
         conf_note(notes, "%s is ignored: its equivalent is %s", one->name, one->row->replacement);
-    else if (find_override(one) != NULL)
+    else if (find_override(one) != nullptr)
         conf_note(notes, "%s is ignored: %s takes precedence%s", one->name, find_override(one),
                   conf_keepalived_is_set() && enables_the_others(one->row->role)
                       ? ". Keep it anyway, because it enables keepalived's other "
@@ -452,7 +453,7 @@ static void note_variable(const struct image_variable *all, const struct image_v
             "%s is ignored: keepalived's variables apply only if one of them, such as " IMAGE_PREFIX
             "VIRTUAL_IPS, lists the VIPs or the peers",
             one->name);
-    else if (why_not_needed(all, one) != NULL)
+    else if (why_not_needed(all, one) != nullptr)
         conf_note(notes, "%s is not needed: %s", one->name, why_not_needed(all, one));
 }
 
@@ -470,7 +471,7 @@ static void note_router_id(const struct image_variable *all, const struct notes 
 static void note_file(const struct notes *notes)
 {
     const char *file = conf_keepalived_file();
-    if (file != NULL)
+    if (file != nullptr)
         conf_note(notes,
                   "%s is ignored because the variables take precedence; to convert it, run "
                   "'vipgossip import %s'",
@@ -481,7 +482,7 @@ static void note_effects(const struct image_variable *all, const struct notes *n
 {
     keepalived_notify_notes(all, notes);
     keepalived_check_notes(all, notes);
-    if (image_router_id(all) != 0 && getenv("VIPGOSSIP_PORT") == NULL)
+    if (image_router_id(all) != 0 && getenv("VIPGOSSIP_PORT") == nullptr)
         note_router_id(all, notes);
     if (uses_password(all))
         conf_note(notes,
@@ -495,7 +496,7 @@ void conf_keepalived_notes(const struct notes *notes)
 {
     struct image_variable *all = read_variables();
 
-    for (const struct image_variable *one = all; one != NULL; one = one->next)
+    for (const struct image_variable *one = all; one != nullptr; one = one->next)
         note_variable(all, one, notes);
     if (conf_keepalived_is_set())
         note_effects(all, notes);

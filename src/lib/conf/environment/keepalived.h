@@ -19,7 +19,7 @@ int conf_keepalived_finish(struct conf_target *target);
 void conf_keepalived_adapt(struct conf *conf);
 /* Overwrites and unsets the variables that hold a password. */
 void conf_keepalived_wipe_password(void);
-/* Returns the path of an existing keepalived.conf or its template, or NULL. */
+/* Returns the path of an existing keepalived.conf or its template, or nullptr. */
 const char *conf_keepalived_file(void);
 /* Reports each variable that is not used, or not as its name suggests. */
 void conf_keepalived_notes(const struct notes *notes);

@@ -66,12 +66,13 @@ static int end_service_check(const struct image_variable *all, const struct imag
     for (size_t i = 0; i < ARRAY_SIZE(settings); i++) {
         const struct image_variable *one = image_get(all, settings[i].role);
 
-        if (one != NULL &&
+        if (one != nullptr &&
             settings[i].set(settings[i].key, target,
-                            &(struct conf_place){NULL, 0, one->name, place->error}, one->text) < 0)
+                            &(struct conf_place){nullptr, 0, one->name, place->error},
+                            one->text) < 0)
             return -1;
     }
-    if (check->timeout != NULL && image_get(all, IMAGE_CHECK_TIMEOUT) == NULL &&
+    if (check->timeout != nullptr && image_get(all, IMAGE_CHECK_TIMEOUT) == nullptr &&
         set_seconds("timeout", target, place, check->timeout) < 0)
         return -1;
     return conf_section_end(target, place, CONF_SECTION_CHECK);
@@ -82,9 +83,9 @@ static int add_script(const struct image_variable *all, const struct image_check
 {
     const struct image_variable *script = image_get(all, check->role);
 
-    if (script == NULL)
+    if (script == nullptr)
         return 0;
-    const struct conf_place place = {NULL, 0, script->name, target->draft->error};
+    const struct conf_place place = {nullptr, 0, script->name, target->draft->error};
     if (conf_section_begin(target, &place, CONF_SECTION_CHECK, check->name) < 0 ||
         conf_check_set("exec", target, &place, "/bin/sh") < 0 ||
         conf_check_set("exec", target, &place, "-c") < 0 ||
@@ -95,7 +96,7 @@ static int add_script(const struct image_variable *all, const struct image_check
 
 static int add_port(const struct image_variable *all, struct conf_target *target)
 {
-    const struct conf_place place = {NULL, 0, IMAGE_PREFIX "CHECK_PORT", target->draft->error};
+    const struct conf_place place = {nullptr, 0, IMAGE_PREFIX "CHECK_PORT", target->draft->error};
     struct image_port port;
 
     if (!image_port_find(all, true, &port))
@@ -153,11 +154,11 @@ static bool is_supported(const struct image_tracked *tracked)
     char interface[16];
     uint64_t weight;
 
-    if (conf_value_interface(NULL, tracked->interface, interface) < 0)
+    if (conf_value_interface(nullptr, tracked->interface, interface) < 0)
         return false;
     if (strcmp(tracked->weight, "0") == 0)
         return !tracked->is_reverse;
-    return conf_value_number(NULL, tracked->weight + 1, range, &weight) == 0;
+    return conf_value_number(nullptr, tracked->weight + 1, range, &weight) == 0;
 }
 
 /* Returns true for the interface of a VIP, which the keeper watches. That includes the name in
@@ -167,7 +168,7 @@ static bool is_watched(const struct image_variable *all, const struct conf *conf
     for (unsigned i = 0; i < conf->vip_count; i++)
         if (strcmp(conf->vips[i].interface, name) == 0)
             return true;
-    return getenv("VIPGOSSIP_INTERFACE") != NULL &&
+    return getenv("VIPGOSSIP_INTERFACE") != nullptr &&
            strcmp(image_text(all, IMAGE_INTERFACE, ""), name) == 0;
 }
 
@@ -179,7 +180,7 @@ static int add_link(struct conf_target *target, const struct conf_place *place,
 
     (void)snprintf(name, sizeof(name), "link-%.15s", tracked->interface);
     for (char *at = name; *at != '\0'; at++)
-        if (strchr(NAME_CHARACTERS, *at) == NULL)
+        if (strchr(NAME_CHARACTERS, *at) == nullptr)
             *at = '-';
     if (conf_check_index(&target->draft->conf, name) >= 0)
         return 0;
@@ -198,7 +199,7 @@ static int add_links(const struct image_variable *all, struct conf_target *targe
     struct image_tracked tracked;
 
     EACH_VARIABLE (one, all, IMAGE_TRACK) {
-        const struct conf_place place = {NULL, 0, one->name, target->draft->error};
+        const struct conf_place place = {nullptr, 0, one->name, target->draft->error};
 
         for (const char *text = one->text; image_next_tracked(&text, &tracked);)
             if (is_supported(&tracked) &&
@@ -217,8 +218,8 @@ int keepalived_check_add(const struct image_variable *all, struct conf_target *t
     return add_links(all, target);
 }
 
-/* Returns what is wrong with an entry, or NULL. A missing interface keeps its check, because it may
- * be a tunnel that starts later. KEEPALIVED_INTERFACE has a warning of its own. */
+/* Returns what is wrong with an entry, or nullptr. A missing interface keeps its check, because it
+ * may be a tunnel that starts later. KEEPALIVED_INTERFACE has a warning of its own. */
 static const char *find_fault(const struct image_variable *all, const struct image_tracked *tracked)
 {
     if (!is_supported(tracked))
@@ -228,7 +229,7 @@ static const char *find_fault(const struct image_variable *all, const struct ima
         strcmp(tracked->interface, image_text(all, IMAGE_INTERFACE, "")) != 0)
         return "is not an interface of this host, so its check fails until it appears; correct or "
                "remove the variable if the name is outdated";
-    return NULL;
+    return nullptr;
 }
 
 void keepalived_check_notes(const struct image_variable *all, const struct notes *notes)
@@ -246,7 +247,7 @@ void keepalived_check_notes(const struct image_variable *all, const struct notes
         for (const char *rest = one->text; image_next_tracked(&rest, &tracked);) {
             const char *fault = find_fault(all, &tracked);
 
-            if (fault != NULL)
+            if (fault != nullptr)
                 conf_note(notes, "%s: \"%.64s\" %s", one->name, tracked.interface, fault);
         }
     }

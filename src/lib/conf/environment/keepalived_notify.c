@@ -32,8 +32,8 @@ static bool next_word(struct image_notify *notify, char ret[static WORD_BYTES])
     ret[0] = '\0';
     if (at >= end)
         return false;
-    for (; at < end && (quote != '\0' || strchr(" \t", *at) == NULL); at++)
-        if (*at == quote || (quote == '\0' && strchr("\"'", *at) != NULL))
+    for (; at < end && (quote != '\0' || strchr(" \t", *at) == nullptr); at++)
+        if (*at == quote || (quote == '\0' && strchr("\"'", *at) != nullptr))
             quote = (char)(*at == quote ? '\0' : *at);
         else if (length + 1 < WORD_BYTES)
             ret[length++] = *at;
@@ -58,7 +58,7 @@ static bool find_script(struct call *call)
     char word[WORD_BYTES];
 
     while (next_word(&call->notify, word)) {
-        if (strchr(word, '/') == NULL)
+        if (strchr(word, '/') == nullptr)
             continue;
         call->script[0] = '\0';
         (void)buffer_append(call->script, sizeof(call->script), "%s%s", word[0] == '/' ? "" : "/",
@@ -87,7 +87,7 @@ static int add_section(struct conf_target *target, const struct conf_place *plac
     char argument[WORD_BYTES];
 
     if (conf_section_begin(target, place, CONF_SECTION_NOTIFY,
-                           suffix != NULL ? suffix + 1 : "any") < 0)
+                           suffix != nullptr ? suffix + 1 : "any") < 0)
         return -1;
     for (size_t i = 0; i < ARRAY_SIZE(words); i++)
         if (conf_set(target, place, key, words[i]) < 0)
@@ -95,7 +95,7 @@ static int add_section(struct conf_target *target, const struct conf_place *plac
     while (next_word(&call->notify, argument))
         if (conf_set(target, place, key, argument) < 0)
             return -1;
-    if (suffix != NULL)
+    if (suffix != nullptr)
         return 0;
     if (conf_set(target, place, key, "INSTANCE") < 0)
         return -1;
@@ -120,7 +120,7 @@ static int add_to_vips(struct conf_target *target, const struct conf_place *plac
     return 0;
 }
 
-/* Returns the variable whose script can run, or NULL. It may be set under both of its names. */
+/* Returns the variable whose script can run, or nullptr. It may be set under both of its names. */
 static const struct image_variable *find_call(const struct image_variable *all, struct call *ret)
 {
     EACH_VARIABLE (one, all, IMAGE_NOTIFY) {
@@ -128,14 +128,14 @@ static const struct image_variable *find_call(const struct image_variable *all, 
         if (ret->can_run)
             return one;
     }
-    return NULL;
+    return nullptr;
 }
 
 bool keepalived_notify_runs(const struct image_variable *all)
 {
     struct call call;
 
-    return find_call(all, &call) != NULL;
+    return find_call(all, &call) != nullptr;
 }
 
 int keepalived_notify_add(const struct image_variable *all, struct conf_target *target)
@@ -143,9 +143,9 @@ int keepalived_notify_add(const struct image_variable *all, struct conf_target *
     struct call call;
     const struct image_variable *one = find_call(all, &call);
 
-    if (one == NULL)
+    if (one == nullptr)
         return 0;
-    return add_to_vips(target, &(struct conf_place){NULL, 0, one->name, target->draft->error},
+    return add_to_vips(target, &(struct conf_place){nullptr, 0, one->name, target->draft->error},
                        &call);
 }
 

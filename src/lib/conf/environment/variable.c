@@ -17,18 +17,18 @@
 char *conf_environment_value(const char *name)
 {
     const char *text = getenv(name);
-    if (text == NULL)
-        return NULL;
+    if (text == nullptr)
+        return nullptr;
     const size_t length = image_trim(&text);
     return strndup(text, length);
 }
 
 int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *target)
 {
-    const struct conf_place place = {NULL, 0, name, target->draft->error};
+    const struct conf_place place = {nullptr, 0, name, target->draft->error};
     char *text = conf_environment_value(name);
-    if (text == NULL)
-        return getenv(name) != NULL ? conf_fail(&place, "out of memory") : 0;
+    if (text == nullptr)
+        return getenv(name) != nullptr ? conf_fail(&place, "out of memory") : 0;
     const int result = set(target, &place, text);
     explicit_bzero(text, strlen(text)); /* may be a password */
     free(text);
@@ -38,7 +38,7 @@ int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *
 void conf_variable_wipe(const char *name)
 {
     char *value = getenv(name);
-    if (value != NULL)
+    if (value != nullptr)
         explicit_bzero(value, strlen(value));
     (void)unsetenv(name);
 }
@@ -95,11 +95,11 @@ static int add_check(const char *key, struct conf_target *target, const struct c
 static int set_from(const char *name, enum conf_section section, const char *key,
                     struct conf_target *target)
 {
-    const struct conf_place place = {NULL, 0, name, target->draft->error};
+    const struct conf_place place = {nullptr, 0, name, target->draft->error};
     char *text = conf_environment_value(name);
     int result = 0;
 
-    if (text != NULL && text[0] != '\0')
+    if (text != nullptr && text[0] != '\0')
         result = conf_set(target, &place, conf_keyword(section, key), text);
     free(text);
     return result;
@@ -115,7 +115,7 @@ int conf_environment_docker(struct conf_target *target, const struct conf_place 
         return -1;
     struct conf_check *check = &conf->checks[conf->check_count - 1];
     check->is_swarm_optional =
-        getenv("VIPGOSSIP_POOL") != NULL || getenv("VIPGOSSIP_FOLLOW") != NULL;
+        getenv("VIPGOSSIP_POOL") != nullptr || getenv("VIPGOSSIP_FOLLOW") != nullptr;
     /* A second reply from Docker proves nothing new, and clients without a standby wait for it. */
     check->rise_at_start = false;
     return 0;
@@ -167,7 +167,7 @@ int conf_environment_dns(struct conf_target *target, const struct conf_place *pl
     name[strcspn(name, "@")] = '\0';
     if (conf_section_begin(target, place, CONF_SECTION_CHECK, "dns") < 0 ||
         conf_check_set("dns", target, place, name) < 0 ||
-        (at != NULL && conf_check_set("server", target, place, at + 1) < 0))
+        (at != nullptr && conf_check_set("server", target, place, at + 1) < 0))
         return -1;
     return conf_section_end(target, place, CONF_SECTION_CHECK);
 }

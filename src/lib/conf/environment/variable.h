@@ -5,7 +5,7 @@
 #include "parse/draft.h"
 
 /* Returns a copy of a variable's value without surrounding white space and quotes, which
- * docker --env-file leaves in place. The caller frees it. NULL: not set, or out of memory. */
+ * docker --env-file leaves in place. The caller frees it. nullptr: not set, or out of memory. */
 char *conf_environment_value(const char *name);
 /* Passes the value of a variable, if it is set, to `set`, and then wipes the copy of the value. */
 int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *target);

@@ -22,7 +22,7 @@
 /* Returns true if `device` is the one in KEEPALIVED_INTERFACE, or if VIPGOSSIP_INTERFACE is set. */
 static bool is_common_device(const struct conf_virtuals *list, const char *device)
 {
-    return strcmp(list->interface, device) == 0 || getenv("VIPGOSSIP_INTERFACE") != NULL;
+    return strcmp(list->interface, device) == 0 || getenv("VIPGOSSIP_INTERFACE") != nullptr;
 }
 
 static int read_device(struct conf_virtuals *list, const struct conf_place *place,
@@ -44,7 +44,7 @@ static int read_address(struct conf_virtuals *list, const struct conf_place *pla
         return conf_fail(place, "too many addresses at %.64s; the limit is %d", item,
                          CONF_ADDRESSES_MAX);
     struct conf_address *address = &list->all[list->count++].address;
-    if (conf_value_vip_address(NULL, item, address) == 0)
+    if (conf_value_vip_address(nullptr, item, address) == 0)
         return 0;
     item[strcspn(item, "/")] = '\0'; /* keepalived also accepts the network address */
     return conf_value_vip_address(place, item, address);
@@ -52,16 +52,16 @@ static int read_address(struct conf_virtuals *list, const struct conf_place *pla
 
 static bool is_listed(const char *text, const char *const *words)
 {
-    while (*words != NULL && strcmp(text, *words) != 0)
+    while (*words != nullptr && strcmp(text, *words) != 0)
         words++;
-    return *words != NULL;
+    return *words != nullptr;
 }
 
 int conf_virtual_read(struct conf_virtuals *list, const struct conf_place *place, const char *text)
 {
     /* Options of ip-address(8) that may follow an address, and are skipped. */
-    static const char *const with_value[] = {"label", "brd", "broadcast", "scope", "peer", NULL};
-    static const char *const flags[] = {"home", "nodad", "noprefixroute", "no_track", NULL};
+    static const char *const with_value[] = {"label", "brd", "broadcast", "scope", "peer", nullptr};
+    static const char *const flags[] = {"home", "nodad", "noprefixroute", "no_track", nullptr};
     char item[IMAGE_ITEM_MAX + 1];
     int result = 0;
     while (result == 0 && image_next_item(&text, item))
@@ -86,18 +86,18 @@ static bool needs_prefix(const struct conf *conf, const struct conf_address *add
     return address->family == AF_INET;
 }
 
-/* Returns the interface of the lowest address that has no VIP yet, or NULL. The order of the
+/* Returns the interface of the lowest address that has no VIP yet, or nullptr. The order of the
  * variables may differ between nodes, so it must not matter. */
 static const char *next_device(const struct conf_virtuals *list)
 {
-    const struct conf_virtual *lowest = NULL;
+    const struct conf_virtual *lowest = nullptr;
     for (unsigned i = 0; i < list->count; i++) {
         const struct conf_virtual *one = &list->all[i];
-        if (!one->has_vip && (lowest == NULL || memcmp(one->address.bytes, lowest->address.bytes,
-                                                       sizeof(one->address.bytes)) < 0))
+        if (!one->has_vip && (lowest == nullptr || memcmp(one->address.bytes, lowest->address.bytes,
+                                                          sizeof(one->address.bytes)) < 0))
             lowest = one;
     }
-    return lowest != NULL ? lowest->device : NULL;
+    return lowest != nullptr ? lowest->device : nullptr;
 }
 
 static int add_device_vip(struct conf_virtuals *list, struct conf_target *target,
@@ -131,7 +131,7 @@ static bool is_ambiguous(const struct conf_virtuals *list)
     unsigned named = 0;
     for (unsigned i = 0; i < list->count; i++)
         named += list->all[i].device[0] != '\0';
-    return named > 0 && named < list->count && getenv("KEEPALIVED_INTERFACE") == NULL;
+    return named > 0 && named < list->count && getenv("KEEPALIVED_INTERFACE") == nullptr;
 }
 
 int conf_virtual_apply(struct conf_virtuals *list, struct conf_target *target,
@@ -140,7 +140,7 @@ int conf_virtual_apply(struct conf_virtuals *list, struct conf_target *target,
     if (is_ambiguous(list))
         return conf_fail(place,
                          "only some addresses have a dev; set KEEPALIVED_INTERFACE for the others");
-    for (const char *device; (device = next_device(list)) != NULL;)
+    for (const char *device; (device = next_device(list)) != nullptr;)
         if (add_device_vip(list, target, place, device) < 0)
             return -1;
     if (target->draft->conf.vip_count == 1)

@@ -73,12 +73,12 @@ const struct image_row image_rows[] = {
     {"CONF", .why = no_file},
     {"CONF_TEMPLATE", .why = no_file},
     {"CONF_RELOAD_SCRIPT", .why = no_file},
-    {.name = NULL},
+    {.name = nullptr},
 };
 
-const struct image_check image_script_check = {IMAGE_CHECK_SCRIPT, "script", "1", NULL, "3"};
+const struct image_check image_script_check = {IMAGE_CHECK_SCRIPT, "script", "1", nullptr, "3"};
 const struct image_check image_command_check = {IMAGE_CHECK_COMMAND, "command", "2", "2", "2"};
-const struct image_check image_port_check = {IMAGE_CHECK_PORT, "port", "1", NULL, "3"};
+const struct image_check image_port_check = {IMAGE_CHECK_PORT, "port", "1", nullptr, "3"};
 
 static bool matches_row(const char *name, size_t length, const struct image_row *row)
 {
@@ -97,7 +97,7 @@ const struct image_row *image_find(const char *name, size_t length)
 {
     const struct image_row *ret = image_rows;
 
-    while (ret->name != NULL && !matches_row(name, length, ret))
+    while (ret->name != nullptr && !matches_row(name, length, ret))
         ret++;
     return ret;
 }
@@ -107,7 +107,7 @@ size_t image_trim(const char **text)
     const char *begin = *text + strspn(*text, BLANKS);
     size_t length = strlen(begin);
 
-    while (length > 0 && strchr(BLANKS, begin[length - 1]) != NULL)
+    while (length > 0 && strchr(BLANKS, begin[length - 1]) != nullptr)
         length--;
     const bool is_quoted =
         length >= 2 && (begin[0] == '"' || begin[0] == '\'') && begin[length - 1] == begin[0];
@@ -117,14 +117,14 @@ size_t image_trim(const char **text)
 
 const struct image_variable *image_next(const struct image_variable *from, enum image_role role)
 {
-    while (from != NULL && from->row->role != role)
+    while (from != nullptr && from->row->role != role)
         from = from->next;
     return from;
 }
 
 const struct image_variable *image_get(const struct image_variable *all, enum image_role role)
 {
-    const struct image_variable *ret = NULL;
+    const struct image_variable *ret = nullptr;
 
     EACH_VARIABLE (one, all, role)
         if (one->text[0] != '\0')
@@ -137,13 +137,14 @@ const char *image_text(const struct image_variable *all, enum image_role role,
 {
     const struct image_variable *found = image_get(all, role);
 
-    return found != NULL ? found->text : otherwise;
+    return found != nullptr ? found->text : otherwise;
 }
 
 bool image_checks_service(const struct image_variable *all)
 {
-    return image_get(all, IMAGE_CHECK_SCRIPT) != NULL ||
-           image_get(all, IMAGE_CHECK_COMMAND) != NULL || image_get(all, IMAGE_CHECK_PORT) != NULL;
+    return image_get(all, IMAGE_CHECK_SCRIPT) != nullptr ||
+           image_get(all, IMAGE_CHECK_COMMAND) != nullptr ||
+           image_get(all, IMAGE_CHECK_PORT) != nullptr;
 }
 
 bool image_is_command(enum image_role role)
@@ -156,7 +157,7 @@ bool image_is_idle(const struct image_variable *all, const struct image_variable
     const enum image_role role = one->row->role;
 
     if (role == IMAGE_CHECK_IP)
-        return image_get(all, IMAGE_CHECK_PORT) == NULL;
+        return image_get(all, IMAGE_CHECK_PORT) == nullptr;
     return role >= IMAGE_CHECK_INTERVAL && role <= IMAGE_CHECK_WEIGHT && !image_checks_service(all);
 }
 
@@ -169,14 +170,14 @@ enum image_state image_state(const struct image_variable *all)
     return strcasecmp(text, "BACKUP") == 0 ? IMAGE_BACKUP : IMAGE_NO_STATE;
 }
 
-/* Returns the row that identifies the image, or NULL. */
+/* Returns the row that identifies the image, or nullptr. */
 static const struct image_row *find_image(const struct image_variable *all)
 {
-    const struct image_row *first = NULL;
+    const struct image_row *first = nullptr;
 
     /* The order of the table decides, because that of the variables may differ between nodes. */
     EACH_VARIABLE (one, all, IMAGE_ADDRESSES)
-        if (one->row->priorities != NULL && (first == NULL || one->row < first))
+        if (one->row->priorities != nullptr && (first == nullptr || one->row < first))
             first = one->row;
     return first;
 }
@@ -185,7 +186,7 @@ uint8_t image_default_priority(const struct image_variable *all)
 {
     const struct image_row *image = find_image(all);
 
-    return (image != NULL ? image->priorities : osixia)[image_state(all)];
+    return (image != nullptr ? image->priorities : osixia)[image_state(all)];
 }
 
 static bool has_weight(const struct image_variable *all)
@@ -204,7 +205,7 @@ bool image_has_nopreempt(const struct image_variable *all)
 {
     const struct image_row *image = find_image(all);
 
-    return (image == NULL || image->priorities != arcts) && image_state(all) != IMAGE_MASTER &&
+    return (image == nullptr || image->priorities != arcts) && image_state(all) != IMAGE_MASTER &&
            !has_weight(all);
 }
 
@@ -212,19 +213,19 @@ uint8_t image_differing_priority(const struct image_variable *all)
 {
     const struct image_row *image = find_image(all);
     const bool is_set =
-        image_get(all, IMAGE_PRIORITY) != NULL || image_state(all) != IMAGE_NO_STATE;
+        image_get(all, IMAGE_PRIORITY) != nullptr || image_state(all) != IMAGE_NO_STATE;
 
-    return image == NULL || is_set ? 0 : image->differing_default;
+    return image == nullptr || is_set ? 0 : image->differing_default;
 }
 
 unsigned image_router_id(const struct image_variable *all)
 {
-    const struct image_row *first = NULL;
+    const struct image_row *first = nullptr;
     uint64_t ret = 0;
 
     EACH_VARIABLE (one, all, IMAGE_ROUTER_ID)
-        if ((first == NULL || one->row < first) &&
-            conf_value_number(NULL, one->text, (struct conf_range){1, 255}, &ret) == 0)
+        if ((first == nullptr || one->row < first) &&
+            conf_value_number(nullptr, one->text, (struct conf_range){1, 255}, &ret) == 0)
             first = one->row;
     return (unsigned)ret;
 }
@@ -233,7 +234,7 @@ const struct image_variable *image_interface(const struct image_variable *all)
 {
     const struct image_variable *found = image_get(all, IMAGE_INTERFACE);
 
-    return found != NULL && strcmp(found->text, "auto") != 0 ? found : NULL;
+    return found != nullptr && strcmp(found->text, "auto") != 0 ? found : nullptr;
 }
 
 size_t image_next_word(const char **text, char ret[static IMAGE_ITEM_MAX + 1])
@@ -251,9 +252,9 @@ size_t image_next_word(const char **text, char ret[static IMAGE_ITEM_MAX + 1])
 bool image_next_item(const char **text, char ret[static IMAGE_ITEM_MAX + 1])
 {
     static const char mark[] = "2BASH:";
-    const char *marked = **text == '#' ? strstr(*text, mark) : NULL;
+    const char *marked = **text == '#' ? strstr(*text, mark) : nullptr;
 
-    *text = marked != NULL ? marked + strlen(mark) : *text;
+    *text = marked != nullptr ? marked + strlen(mark) : *text;
     while (image_next_word(text, ret) > 0)
         if (strcmp(ret, "u") != 0 && strcmp(ret, "-") != 0)
             return true;
@@ -273,7 +274,7 @@ static bool next_outside_comment(const char **text, char ret[static IMAGE_ITEM_M
     while (image_next_item(text, ret)) {
         char *comment = strpbrk(ret, "#!");
 
-        if (comment != NULL) {
+        if (comment != nullptr) {
             *comment = '\0';
             *text += strcspn(*text, "\n");
         }
@@ -303,12 +304,12 @@ bool image_next_tracked(const char **text, struct image_tracked *ret)
 struct image_notify image_notify(const char *text)
 {
     static const char *const keywords[] = {"notify",       "notify_master", "notify_backup",
-                                           "notify_fault", "notify_stop",   NULL};
+                                           "notify_fault", "notify_stop",   nullptr};
     struct image_notify ret = {.keyword = keywords[0], .command = text};
     const size_t first = strcspn(text, BLANKS "\"'\\");
     const char *ends = "\r\n";
 
-    for (const char *const *keyword = keywords; *keyword != NULL; keyword++) {
+    for (const char *const *keyword = keywords; *keyword != nullptr; keyword++) {
         if (strlen(*keyword) != first || strncmp(text, *keyword, first) != 0)
             continue;
         ret.keyword = *keyword;
@@ -318,6 +319,6 @@ struct image_notify image_notify(const char *text)
     if (ret.command[0] == '"' || ret.command[0] == '\'')
         ends = *ret.command++ == '"' ? "\"" : "'";
     ret.length = strcspn(ret.command, ends);
-    ret.has_more = strstr(ret.command + ret.length, keywords[0]) != NULL;
+    ret.has_more = strstr(ret.command + ret.length, keywords[0]) != nullptr;
     return ret;
 }

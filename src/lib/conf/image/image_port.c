@@ -25,7 +25,7 @@ static bool parse_network(char *item, const char *mask, struct conf_address *ret
         return false;
     const struct conf_range range = {1, conf_address_bits(ret)};
     uint64_t prefix = ret->family == AF_INET ? 24 : 64;
-    (void)conf_value_number(NULL, length != NULL ? length : mask, range, &prefix);
+    (void)conf_value_number(nullptr, length != nullptr ? length : mask, range, &prefix);
     ret->prefix = (uint8_t)prefix;
     return true;
 }
@@ -71,8 +71,8 @@ static bool read_network(const struct ifaddrs *one, struct conf_address *ret)
 {
     struct conf_address mask;
 
-    if (one->ifa_addr == NULL || one->ifa_netmask == NULL || !endpoint_read(one->ifa_addr, ret) ||
-        !endpoint_read(one->ifa_netmask, &mask))
+    if (one->ifa_addr == nullptr || one->ifa_netmask == nullptr ||
+        !endpoint_read(one->ifa_addr, ret) || !endpoint_read(one->ifa_netmask, &mask))
         return false;
     ret->prefix = 0;
     for (size_t i = 0; i < sizeof(mask.bytes); i++)
@@ -85,12 +85,13 @@ static bool read_network(const struct ifaddrs *one, struct conf_address *ret)
 static enum image_host find_on_host(const struct conf_address *address)
 {
     enum image_host ret = IMAGE_HOST_UNKNOWN;
-    struct ifaddrs *all = NULL;
+    struct ifaddrs *all = nullptr;
     struct conf_address own;
 
     if (getifaddrs(&all) < 0)
         return ret;
-    for (const struct ifaddrs *one = all; one != NULL && ret != IMAGE_HOST_OWN; one = one->ifa_next)
+    for (const struct ifaddrs *one = all; one != nullptr && ret != IMAGE_HOST_OWN;
+         one = one->ifa_next)
         if (read_network(one, &own) && conf_same_network(&own, address, own.prefix))
             ret = conf_address_equal(&own, address) || is_container_bridge(one->ifa_name)
                       ? IMAGE_HOST_OWN
@@ -133,7 +134,7 @@ static enum image_host classify(const struct image_variable *all, const char *ho
 
 static void write_endpoint(const char *host, const char *port, char ret[static IMAGE_ENDPOINT_TEXT])
 {
-    const bool is_v6 = strchr(host, ':') != NULL;
+    const bool is_v6 = strchr(host, ':') != nullptr;
 
     (void)snprintf(ret, IMAGE_ENDPOINT_TEXT, "%s%s%s:%s", is_v6 ? "[" : "", host, is_v6 ? "]" : "",
                    port);
@@ -160,12 +161,12 @@ bool image_port_find(const struct image_variable *all, bool is_local, struct ima
 
     if (strcasecmp(given, "any") == 0)
         given = "127.0.0.1";
-    *ret = (struct image_port){.host = given, .port = image_text(all, IMAGE_CHECK_PORT, NULL)};
-    if (ret->port == NULL)
+    *ret = (struct image_port){.host = given, .port = image_text(all, IMAGE_CHECK_PORT, nullptr)};
+    if (ret->port == nullptr)
         return false;
     ret->kind = classify(all, given, is_local);
     if (ret->kind == IMAGE_HOST_OTHER)
-        ret->host = strchr(given, ':') != NULL ? "::1" : "127.0.0.1";
+        ret->host = strchr(given, ':') != nullptr ? "::1" : "127.0.0.1";
     write_endpoint(given, ret->port, ret->given);
     write_endpoint(ret->host, ret->port, ret->target);
     write_note(given, ret);

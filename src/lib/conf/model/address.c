@@ -138,10 +138,10 @@ const char *conf_address_special_kind(const struct conf_address *address)
     if (address->family == AF_INET && bytes[0] == 0)
         return "an unspecified address";
     if (address->family == AF_INET)
-        return bytes_get32(bytes) == UINT32_MAX ? "the broadcast address" : NULL;
+        return bytes_get32(bytes) == UINT32_MAX ? "the broadcast address" : nullptr;
     if (memcmp(bytes, zero, sizeof(zero)) == 0)
         return "the unspecified address";
-    return memcmp(bytes, mapped, sizeof(mapped)) == 0 ? "an IPv4-mapped IPv6 address" : NULL;
+    return memcmp(bytes, mapped, sizeof(mapped)) == 0 ? "an IPv4-mapped IPv6 address" : nullptr;
 }
 
 bool conf_address_is_loopback(const struct conf_address *address)
@@ -160,12 +160,12 @@ bool conf_address_is_link_local_v6(const struct conf_address *address)
 const struct conf_vip *conf_find_vip(const struct conf *conf, const struct conf_address *address,
                                      const char *interface)
 {
-    const struct conf_vip *ret = NULL;
+    const struct conf_vip *ret = nullptr;
 
     for (const struct conf_vip *vip = conf->vips; vip < conf->vips + conf->vip_count; vip++)
         for (unsigned i = 0; i < vip->address_count; i++)
             if (conf_address_equal(&conf->addresses[vip->address_first + i], address) &&
-                (ret == NULL || strcmp(vip->interface, interface) == 0))
+                (ret == nullptr || strcmp(vip->interface, interface) == 0))
                 ret = vip;
     return ret;
 }

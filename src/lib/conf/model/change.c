@@ -57,7 +57,7 @@ bool conf_change_is_same_check(const struct conf_reload *reload, unsigned before
 
     if (strcmp(was->name, now->name) != 0 || was->kind != now->kind)
         return false;
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (key->section == CONF_SECTION_CHECK && (key->flags & CONF_RETAINS_RESULT) == 0 &&
             !conf_change_is_same_value(reload, key, was, now))
             return false;
@@ -106,7 +106,7 @@ static int self_change_is_allowed(const struct conf_reload *reload, unsigned sel
     const struct conf_node *before = &reload->before->nodes[reload->self];
     const struct conf_node *after = &reload->after->nodes[self];
 
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
         if (!needs_restart(key, CONF_SECTION_NODE))
             continue;
         bool is_same = conf_change_is_same_value(reload, key, before, after);
@@ -156,7 +156,7 @@ static int voter_count_is_allowed(const struct conf_reload *reload, struct conf_
     const unsigned removed = count_new_nodes(reload->after, reload->before);
     const struct conf_vip *vip = conf_find_quorum_vip(reload->after);
 
-    if (vip == NULL)
+    if (vip == nullptr)
         vip = conf_find_quorum_vip(reload->before);
     if (added + removed > 1)
         return conf_error_set(
@@ -178,7 +178,7 @@ static int voters_are_allowed(const struct conf_reload *reload, struct conf_erro
 {
     const struct conf *after = reload->after;
 
-    if (conf_find_quorum_vip(reload->before) == NULL && conf_find_quorum_vip(after) == NULL)
+    if (conf_find_quorum_vip(reload->before) == nullptr && conf_find_quorum_vip(after) == nullptr)
         return 0;
     if (voter_count_is_allowed(reload, error) < 0)
         return -1;
@@ -198,7 +198,7 @@ static int vip_change_is_allowed(const struct conf_reload *reload, const struct 
                                    "all nodes, then start them again";
     const int was = conf_vip_index(reload->before, vip->name);
 
-    for (const struct conf_keyword *key = conf_keywords; was >= 0 && key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; was >= 0 && key->name != nullptr; key++)
         if (needs_restart(key, CONF_SECTION_VIP) &&
             !conf_change_is_same_value(reload, key, &reload->before->vips[was], vip))
             return conf_error_set(error, "\"%s\" of vip \"%.63s\" has changed%s", key->name,
@@ -214,7 +214,7 @@ static int move_is_allowed(const struct conf *before, const struct conf_vip *now
 {
     const struct conf_vip *was = conf_find_vip(before, address, now->interface);
 
-    if (was == NULL || strcmp(now->name, was->name) == 0 ||
+    if (was == nullptr || strcmp(now->name, was->name) == 0 ||
         (now->mode != CONF_QUORUM && was->mode != CONF_QUORUM) ||
         (conf_address_is_link_local_v6(address) && strcmp(now->interface, was->interface) != 0))
         return 0;
@@ -245,7 +245,7 @@ int conf_change_is_allowed(const struct conf_reload *reload, struct conf_error *
 
     if (self < 0 && strcmp(before->cluster, after->cluster) == 0)
         return conf_error_set(error, "this node is no longer in the configuration" NEEDS_RESTART);
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (needs_restart(key, CONF_SECTION_TOP) &&
             !conf_change_is_same_value(reload, key, before, after))
             return conf_error_set(error, "\"%s\" has changed" NEEDS_RESTART, key->name);

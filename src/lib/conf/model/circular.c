@@ -63,7 +63,7 @@ bool conf_circular_match(const struct conf *conf, const struct conf_check *check
                          const struct conf_address *address, struct conf_circular *ret)
 {
     const struct conf_vip *vip = conf_find_vip(conf, address, "");
-    if (vip == NULL || !is_run_by_standbys(conf, vip, check))
+    if (vip == nullptr || !is_run_by_standbys(conf, vip, check))
         return false;
     (void)snprintf(ret->problem, sizeof(ret->problem),
                    "check \"%s\" connects to the VIP %s, so every node tests the holder, and no "

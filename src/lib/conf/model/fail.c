@@ -52,7 +52,7 @@ static bool is_cut_password(const char *start, const char *end)
 {
     const char *colon = memchr(start, ':', (size_t)(end - start));
 
-    return start[0] != '[' && colon != NULL && colon + strspn(colon, ":0123456789;,") < end;
+    return start[0] != '[' && colon != nullptr && colon + strspn(colon, ":0123456789;,") < end;
 }
 
 /* Reduces each URL that a message quotes to its host, because the rest may be a webhook's password.
@@ -62,15 +62,15 @@ static void hide_urls(struct conf_error *error, const char *format)
     char shown[sizeof(error->text)] = "";
     const char *rest = error->text;
 
-    for (const char *mark; (mark = strstr(rest, "://")) != NULL;) {
+    for (const char *mark; (mark = strstr(rest, "://")) != nullptr;) {
         const char *start = mark + strlen("://");
         const size_t length = strcspn(start, " \"");
         const char *end = start + length;
         const char *host_end = start + strcspn(start, "/? \"");
         const bool has_user =
-            memchr(start, '@', length) != NULL || is_cut_password(start, host_end);
+            memchr(start, '@', length) != nullptr || is_cut_password(start, host_end);
 
-        if (memmem(format, strlen(format), mark, (size_t)(end - mark)) != NULL ||
+        if (memmem(format, strlen(format), mark, (size_t)(end - mark)) != nullptr ||
             (host_end == end && !has_user)) {
             (void)buffer_append_or_mark(shown, sizeof(shown), "%.*s", (int)(end - rest), rest);
         } else {
@@ -86,19 +86,19 @@ static void hide_urls(struct conf_error *error, const char *format)
 
 int conf_fail(const struct conf_place *place, const char *format, ...)
 {
-    if (place == NULL)
+    if (place == nullptr)
         return -1;
 
     char *text = place->error->text;
     size_t size = sizeof(place->error->text);
     text[0] = '\0';
-    if (place->file == NULL)
+    if (place->file == nullptr)
         (void)buffer_append_or_mark(text, size, "environment: ");
     else if (place->line == 0)
         (void)buffer_append_or_mark(text, size, "%.300s: ", place->file);
     else
         (void)buffer_append_or_mark(text, size, "%.300s:%d: ", place->file, place->line);
-    if (place->key != NULL)
+    if (place->key != nullptr)
         (void)buffer_append_or_mark(text, size, "%s: ", place->key);
     va_list arguments;
     va_start(arguments, format);
@@ -120,7 +120,7 @@ static int fail_access(const struct conf_place *place)
 {
     const struct passwd *daemon = getpwnam(CONF_USER);
 
-    if (daemon != NULL && daemon->pw_uid == geteuid())
+    if (daemon != nullptr && daemon->pw_uid == geteuid())
         return conf_fail(place,
                          "not readable by user " CONF_USER CONF_ADVICE
                          "run as root: chgrp " CONF_USER " %s && chmod g+r %s",
@@ -218,6 +218,6 @@ void conf_nearest_try(struct conf_nearest *nearest, const char *word, const char
     /* With a higher limit on typos, any short word would match any other. */
     if (errors > (length + 2) / 4 + 1 || errors >= length)
         return;
-    if (nearest->word == NULL || errors < nearest->errors)
+    if (nearest->word == nullptr || errors < nearest->errors)
         *nearest = (struct conf_nearest){candidate, errors};
 }

@@ -12,14 +12,14 @@
 
 /* The location that an error message names, and the buffer for the message. */
 struct conf_place {
-    const char *file; /* NULL: the environment */
+    const char *file; /* nullptr: the environment */
     int line;         /* 0: the file as a whole */
-    const char *key;  /* a key, section or variable; may be NULL */
+    const char *key;  /* a key, section or variable; may be nullptr */
     struct conf_error *error;
 };
 
 /* Writes "FILE:LINE: KEY: message" without control characters and secrets. Returns -1. A caller
- * that only tests a value passes NULL as the place. */
+ * that only tests a value passes nullptr as the place. */
 int conf_fail(const struct conf_place *place, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Redacts any secret from `source` that the error message quotes only in part. */
@@ -40,7 +40,7 @@ void conf_note(const struct notes *notes, const char *format, ...)
 
 /* The best suggestion so far for a misspelt word. Starts zeroed. */
 struct conf_nearest {
-    const char *word; /* NULL: no candidate is close enough */
+    const char *word; /* nullptr: no candidate is close enough */
     unsigned errors;
 };
 

@@ -25,7 +25,7 @@ struct digest {
 
 static void hash_begin(crypto_generichash_state *part)
 {
-    (void)crypto_generichash_init(part, NULL, 0, DIGEST_BYTES);
+    (void)crypto_generichash_init(part, nullptr, 0, DIGEST_BYTES);
 }
 
 static void hash_bytes(crypto_generichash_state *part, const void *bytes, size_t length)
@@ -73,16 +73,16 @@ static struct digest addresses_digest(const struct conf_address *addresses, size
     return set;
 }
 
-/* Returns the name of candidate `index`, or NULL. In an open cluster, returns only the names listed
- * in the VIP's `nodes` key. */
+/* Returns the name of candidate `index`, or nullptr. In an open cluster, returns only the names
+ * listed in the VIP's `nodes` key. */
 static const char *candidate_name(const struct conf *conf, const struct conf_vip *vip,
                                   unsigned index)
 {
     if (!conf->is_open)
-        return (vip->candidates >> index & 1) != 0 ? conf->nodes[index].name : NULL;
+        return (vip->candidates >> index & 1) != 0 ? conf->nodes[index].name : nullptr;
     return vip->is_restricted && (vip->named_candidates >> index & 1) != 0
                ? conf->settings[index].name
-               : NULL;
+               : nullptr;
 }
 
 static struct digest candidates_digest(const struct conf *conf, const struct conf_vip *vip)
@@ -91,7 +91,7 @@ static struct digest candidates_digest(const struct conf *conf, const struct con
     crypto_generichash_state part;
     for (unsigned i = 0; i < NODES_MAX; i++) {
         const char *name = candidate_name(conf, vip, i);
-        if (name == NULL)
+        if (name == nullptr)
             continue;
         hash_begin(&part);
         hash_string(&part, name);
@@ -147,20 +147,20 @@ static void hash_value(crypto_generichash_state *part, const struct conf *conf,
     }
 }
 
-/* Returns the first key whose `hash` is `position`, or NULL. The two preempt keys share one. */
+/* Returns the first key whose `hash` is `position`, or nullptr. The two preempt keys share one. */
 static const struct conf_keyword *key_at(enum conf_section section, unsigned position)
 {
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (key->section == section && key->hash == position)
             return key;
-    return NULL;
+    return nullptr;
 }
 
 static void hash_section(crypto_generichash_state *part, const struct conf *conf,
                          enum conf_section section, const void *record)
 {
     const struct conf_keyword *key;
-    for (unsigned position = 1; (key = key_at(section, position)) != NULL; position++)
+    for (unsigned position = 1; (key = key_at(section, position)) != nullptr; position++)
         if ((key->flags & CONF_HASH_IF_SET) == 0 || is_set_option(key, record))
             hash_value(part, conf, key, record);
 }
@@ -200,14 +200,14 @@ uint32_t conf_vip_addresses_hash(const struct conf *conf, int vip)
         addresses_digest(&conf->addresses[section->address_first], section->address_count).bytes);
 }
 
-/* Prints the keys with CONF_HASH_IF_SET that are set. `title` is NULL for the top level. */
+/* Prints the keys with CONF_HASH_IF_SET that are set. `title` is nullptr for the top level. */
 static void print_options(enum conf_section section, const char *title, const void *record,
                           FILE *out)
 {
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
         if (key->section != section || !is_set_option(key, record))
             continue;
-        if (title != NULL)
+        if (title != nullptr)
             (void)fprintf(out, "%s %s: ", conf_sections[section].name, title);
         if (key->storage == CONF_STORED_STRING)
             (void)fprintf(out, "%s %s\n", key->name, (const char *)conf_field(key, record));
@@ -245,7 +245,7 @@ static void print_vip(const struct conf *conf, const struct conf_vip *vip, FILE 
                       CONF_NETWORK_STRING(&conf->addresses[vip->address_first + i]));
     for (unsigned i = 0; i < NODES_MAX; i++) {
         const char *name = candidate_name(conf, vip, i);
-        if (name != NULL)
+        if (name != nullptr)
             (void)fprintf(out, "vip %s: may be on node %s\n", vip->name, name);
     }
     if (vip->pool != 0)
@@ -256,7 +256,7 @@ static void print_vip(const struct conf *conf, const struct conf_vip *vip, FILE 
 static void print_all(const struct conf *conf, FILE *out)
 {
     (void)fprintf(out, "cluster %s\n", conf->cluster);
-    print_options(CONF_SECTION_TOP, NULL, conf, out);
+    print_options(CONF_SECTION_TOP, nullptr, conf, out);
     if (conf->is_open)
         (void)fprintf(out, "cluster is open: any host that has the key may join\n");
     EACH_BIT (i, conf->is_open ? 0 : conf_nodes(conf))
@@ -274,7 +274,7 @@ static void print_sorted(char *text, size_t count, FILE *out)
 {
     char **lines = calloc(count, sizeof(*lines));
 
-    if (lines == NULL)
+    if (lines == nullptr)
         return;
     for (size_t i = 0; i < count; i++)
         lines[i] = strsep(&text, "\n");
@@ -286,16 +286,16 @@ static void print_sorted(char *text, size_t count, FILE *out)
 
 void conf_print_hashed(const struct conf *conf, FILE *out)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     size_t count = 0;
     FILE *all = open_memstream(&text, &size);
 
-    if (all == NULL)
+    if (all == nullptr)
         return;
     print_all(conf, all);
     if (fclose(all) == 0) {
-        for (const char *end = text; (end = strchr(end, '\n')) != NULL; end++)
+        for (const char *end = text; (end = strchr(end, '\n')) != nullptr; end++)
             count++;
         print_sorted(text, count, out);
     }

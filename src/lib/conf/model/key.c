@@ -82,7 +82,7 @@ static int parse_keys(const struct conf_place *place, const struct advice *advic
     int line = 1;
     ret->cluster_count = 0;
     while (*(text = conf_key_next(text, &length, &line)) != '\0') {
-        here.line = place->file != NULL ? line : 0;
+        here.line = place->file != nullptr ? line : 0;
         if (ret->cluster_count == 2)
             return conf_fail(&here, "too many keys" CONF_ADVICE "the limit is two");
         uint8_t *key = ret->cluster[ret->cluster_count];
@@ -115,7 +115,7 @@ static int node_key_read(const struct conf *conf, struct conf_keys *keys, struct
 {
     if (conf->node_key_file[0] == '\0')
         return 0;
-    struct conf_place place = {conf->node_key_file, 0, NULL, error};
+    struct conf_place place = {conf->node_key_file, 0, nullptr, error};
     struct conf_keys found = {0};
     int result = file_keys_read(&place, &node_advice, &found);
     if (result == 0 && found.cluster_count != 1)
@@ -138,7 +138,7 @@ static int own_key_check(const struct conf *conf, const struct conf_keys *keys,
     if (self < 0)
         return 0;
     const struct conf_node *node = &conf->nodes[self];
-    struct conf_place place = {conf->node_key_file, 0, NULL, error};
+    struct conf_place place = {conf->node_key_file, 0, nullptr, error};
     if (node->has_public_key && !keys->has_node_key) {
         place.file = conf->key_file;
         return conf_fail(&place,
@@ -181,8 +181,8 @@ static int webhook_file_check(const struct conf *conf, struct conf_error *error)
 
 int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_error *error)
 {
-    const struct conf_place variable = {NULL, 0, "VIPGOSSIP_KEY", error};
-    const struct conf_place file = {conf->key_file, 0, NULL, error};
+    const struct conf_place variable = {nullptr, 0, "VIPGOSSIP_KEY", error};
+    const struct conf_place file = {conf->key_file, 0, nullptr, error};
     struct conf_keys keys = {0};
     error->text[0] = '\0';
     int result = conf->key_text[0] != '\0' ? conf_keys_read_text(&variable, conf->key_text, &keys)
@@ -201,17 +201,17 @@ int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_e
 
 int conf_key_parse(const char *text, size_t length, uint8_t ret_key[static KEY_BYTES])
 {
-    while (length > 0 && strchr(" \t\r\n", text[0]) != NULL && text[0] != '\0') {
+    while (length > 0 && strchr(" \t\r\n", text[0]) != nullptr && text[0] != '\0') {
         text++;
         length--;
     }
-    while (length > 0 && strchr(" \t\r\n", text[length - 1]) != NULL && text[length - 1] != '\0')
+    while (length > 0 && strchr(" \t\r\n", text[length - 1]) != nullptr && text[length - 1] != '\0')
         length--;
     uint8_t key[KEY_BYTES];
     size_t key_length = 0;
     int result = -1;
     if (length == CONF_KEY_TEXT - 1 &&
-        sodium_base642bin(key, sizeof(key), text, length, NULL, &key_length, NULL,
+        sodium_base642bin(key, sizeof(key), text, length, nullptr, &key_length, nullptr,
                           sodium_base64_VARIANT_ORIGINAL) == 0 &&
         key_length == sizeof(key)) {
         memcpy(ret_key, key, sizeof(key));
@@ -229,7 +229,7 @@ void conf_key_text(const uint8_t key[static KEY_BYTES], char text[static CONF_KE
 bool conf_key_path_is_secret(const char *path)
 {
     static const char prefix[] = "/run/secrets/";
-    return strncmp(path, prefix, sizeof(prefix) - 1) == 0 && strstr(path, "/../") == NULL;
+    return strncmp(path, prefix, sizeof(prefix) - 1) == 0 && strstr(path, "/../") == nullptr;
 }
 
 /* The group may have read access, but not write access. */
@@ -252,9 +252,9 @@ const char *conf_key_next(const char *text, size_t *ret_length, int *line)
     static const char around[] = " \t\r\n,\"'#";
     size_t passed = 1;
     while (*text != '\0' && passed > 0) {
-        passed = *text == '#'                    ? strcspn(text, "\n")
-                 : strchr(around, *text) != NULL ? 1
-                                                 : utf8_bom_length(text);
+        passed = *text == '#'                       ? strcspn(text, "\n")
+                 : strchr(around, *text) != nullptr ? 1
+                                                    : utf8_bom_length(text);
         *line += *text == '\n' ? 1 : 0;
         text += passed;
     }

@@ -196,7 +196,7 @@ const struct conf_keyword conf_keywords[] = {
     {"vip", CHECK(vips), .type = CONF_TYPE_VIP_NAME,
      .flags = CONF_SHOW | CONF_RETAINS_RESULT | CONF_LIST},
 
-    {.name = NULL},
+    {.name = nullptr},
 };
 // clang-format on
 
@@ -206,8 +206,8 @@ const struct conf_keyword *conf_keyword(enum conf_section section, const char *n
 {
     const struct conf_keyword *key = conf_keywords;
 
-    while (key->name != NULL && (key->section != section || strcmp(key->name, name) != 0))
+    while (key->name != nullptr && (key->section != section || strcmp(key->name, name) != 0))
         key++;
-    assert(key->name != NULL);
+    assert(key->name != nullptr);
     return key;
 }

@@ -90,8 +90,8 @@ bool conf_name_is_ambiguous(const struct conf *conf, unsigned named)
     return (naming.possible & ~naming.certain & BIT(named)) != 0;
 }
 
-/* Returns the priority from the best-matching name that sets one, or 0. If `vip` is NULL, returns
- * the node's general priority. */
+/* Returns the priority from the best-matching name that sets one, or 0. If `vip` is nullptr,
+ * returns the node's general priority. */
 static uint8_t named_priority(const struct conf *conf, const struct naming *naming,
                               const struct conf_vip *vip)
 {
@@ -99,7 +99,8 @@ static uint8_t named_priority(const struct conf *conf, const struct naming *nami
     uint8_t ret = 0;
 
     EACH_BIT (i, naming->certain) {
-        const uint8_t priority = vip != NULL ? vip->named_priority[i] : conf->settings[i].priority;
+        const uint8_t priority =
+            vip != nullptr ? vip->named_priority[i] : conf->settings[i].priority;
         const enum name_match match = name_match(conf->settings[i].name, naming->name);
 
         if (priority != 0 && match > best) {
@@ -196,7 +197,7 @@ static void apply_settings(struct conf *conf, unsigned slot)
 {
     struct conf_node *node = &conf->nodes[slot];
     const struct naming naming = find_naming(conf, slot);
-    const uint8_t general = first_nonzero(named_priority(conf, &naming, NULL), node->priority);
+    const uint8_t general = first_nonzero(named_priority(conf, &naming, nullptr), node->priority);
     const uint64_t names = naming.possible | settings_for_alias(conf, slot);
 
     node->witness = is_witness(conf, &naming);
@@ -216,7 +217,7 @@ static void apply_settings(struct conf *conf, unsigned slot)
 
 static uint8_t general_priority(const struct conf *conf, const struct naming *naming)
 {
-    return first_nonzero(named_priority(conf, naming, NULL), conf->own_priority);
+    return first_nonzero(named_priority(conf, naming, nullptr), conf->own_priority);
 }
 
 /* Returns true if the local node runs under an alias and has the same priority as the node that has

@@ -48,7 +48,7 @@ static void note_join(const struct conf *conf, const struct notes *notes)
                   "the key");
     for (unsigned i = 0; i < conf->join.count; i++) {
         const char *name = conf_word(conf, &conf->join, i);
-        if (conf->node_count > 0 && strpbrk(name, ".:") == NULL &&
+        if (conf->node_count > 0 && strpbrk(name, ".:") == nullptr &&
             conf_settings_index(conf, name) < 0)
             conf_note(
                 notes,
@@ -97,7 +97,7 @@ static void note_likely_typos(const struct conf *conf, const struct notes *notes
 static bool mentions_unit(const char *text, const char *unit)
 {
     const size_t length = strcspn(unit, "@.");
-    if (length == 0 || strstr(text, "is-failed") != NULL)
+    if (length == 0 || strstr(text, "is-failed") != nullptr)
         return false;
     for (const char *at = text; *at != '\0'; at++) {
         if (strncmp(at, unit, length) != 0 || (at > text && isalpha((unsigned char)at[-1])))
@@ -342,7 +342,7 @@ static bool name_section(const struct conf *conf, int index, char section[static
 static void note_url(const struct notes *notes, const char *owner, const char *url)
 {
     const char *warning = conf_url_warning(url);
-    if (warning != NULL)
+    if (warning != nullptr)
         conf_note(notes, "%s: the URL %s", owner, warning);
 }
 
@@ -352,7 +352,7 @@ void conf_notes_no_retry(const struct conf *conf, conf_noter *note, void *arg)
     for (int i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
         const struct conf_vip *vip = conf_find_vip_without_fail_open(conf, check);
-        if (check->holder_only && check->weight == 0 && vip != NULL)
+        if (check->holder_only && check->weight == 0 && vip != nullptr)
             conf_note(&notes,
                       "check \"%s\" has holder_only, but fail_open is off: once it has failed on "
                       "every node, VIP %s has no holder until 'vipgossip undrain', even if the "

@@ -23,7 +23,7 @@ uint64_t conf_pause_least_ns(uint64_t interval_ns)
 
 uint64_t conf_pause_tolerance_ns(const struct conf *conf)
 {
-    return conf_find_quorum_vip(conf) != NULL ? 0 : conf->pause_tolerance_ns;
+    return conf_find_quorum_vip(conf) != nullptr ? 0 : conf->pause_tolerance_ns;
 }
 
 unsigned conf_pause_tolerance_s(const struct conf *conf)
@@ -112,7 +112,7 @@ void conf_pause_notes(const struct conf *conf, conf_noter *note, void *arg)
 
     if (conf->pause_tolerance_ns == 0)
         return;
-    if (quorum != NULL)
+    if (quorum != nullptr)
         conf_note(&notes,
                   "pause_tolerance has no effect on any VIP, because \"%s\" is in mode quorum; "
                   "set its lease and kernel_lease instead (\"3500ms\" and \"6s\" tolerate "

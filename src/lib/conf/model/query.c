@@ -23,7 +23,7 @@
 
 static bool is_terminated(const char *text, size_t size)
 {
-    return memchr(text, '\0', size) != NULL;
+    return memchr(text, '\0', size) != nullptr;
 }
 
 #define IS_TERMINATED(field) is_terminated(field, sizeof(field))
@@ -91,7 +91,7 @@ unsigned conf_vip_among(const struct conf *conf, uint32_t vips, const struct con
 
 const struct conf_pool *conf_vip_pool(const struct conf *conf, const struct conf_vip *vip)
 {
-    return vip->pool != 0 ? &conf->pools[vip->pool - 1] : NULL;
+    return vip->pool != 0 ? &conf->pools[vip->pool - 1] : nullptr;
 }
 
 const char *conf_vip_section_name(const struct conf *conf, const struct conf_vip *vip)
@@ -122,8 +122,8 @@ int conf_vip_index(const struct conf *conf, const char *name)
             return i;
     struct conf_address address;
     const struct conf_vip *vip =
-        conf_address_parse(name, &address) ? conf_find_vip(conf, &address, "") : NULL;
-    return vip != NULL && vip->pool != 0 ? (int)(vip - conf->vips) : -1;
+        conf_address_parse(name, &address) ? conf_find_vip(conf, &address, "") : nullptr;
+    return vip != nullptr && vip->pool != 0 ? (int)(vip - conf->vips) : -1;
 }
 
 uint32_t conf_vip_group(const struct conf *conf, unsigned vip)
@@ -143,7 +143,7 @@ const struct conf_vip *conf_find_vip_without_fail_open(const struct conf *conf,
         EACH_BIT (vip, conf_vip_group(conf, checked))
             if (!conf->vips[vip].fail_open)
                 return &conf->vips[vip];
-    return NULL;
+    return nullptr;
 }
 
 const struct conf_vip *conf_find_quorum_vip(const struct conf *conf)
@@ -151,7 +151,7 @@ const struct conf_vip *conf_find_quorum_vip(const struct conf *conf)
     for (unsigned i = 0; i < conf->vip_count; i++)
         if (conf->vips[i].mode == CONF_QUORUM)
             return &conf->vips[i];
-    return NULL;
+    return nullptr;
 }
 
 int conf_check_index(const struct conf *conf, const char *name)
@@ -240,14 +240,14 @@ bool conf_check_gateway(const struct conf *conf, unsigned check, struct conf_add
 {
     const char *text = conf_word(conf, &conf->checks[check].target, 0);
 
-    *ret = (struct conf_address){.family = strchr(text, ':') != NULL ? AF_INET6 : AF_INET};
+    *ret = (struct conf_address){.family = strchr(text, ':') != nullptr ? AF_INET6 : AF_INET};
     return conf->checks[check].kind == CONF_CHECK_GATEWAY &&
            inet_pton(ret->family, text, ret->bytes) == 1;
 }
 
 const char *conf_check_kind_name(enum conf_check_kind kind)
 {
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (key->kind == kind && (key->flags & CONF_SELECTS_KIND) != 0)
             return key->name;
     return "none";
@@ -316,7 +316,7 @@ bool conf_is_in_cloud(const struct conf *conf, const struct conf_vip *vip)
 
         if (strncmp(word, "--v", 3) != 0) /* getopt_long() accepts abbreviations */
             continue;
-        if (strcmp(equals != NULL ? equals + 1 : next, vip->name) == 0)
+        if (strcmp(equals != nullptr ? equals + 1 : next, vip->name) == 0)
             return true;
         names_vips = true;
     }
@@ -360,7 +360,7 @@ static bool counts_are_valid(const struct conf *conf)
 /* Verifies that all strings in one section's struct are terminated and within bounds. */
 static bool keys_are_valid(const struct conf *conf, enum conf_section section, const void *record)
 {
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
         if (key->section != section)
             continue;
         const void *field = conf_field(key, record);

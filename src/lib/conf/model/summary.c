@@ -29,7 +29,7 @@ static void add_count(const struct summary *summary, uint64_t set, const char *n
 }
 
 /* Hashes the values that are stored by node name, whatever their order: those of the VIP, or with
- * NULL those of the nodes that have not joined. */
+ * nullptr those of the nodes that have not joined. */
 static uint64_t hash_per_node_values(const struct conf *conf, const struct conf_vip *vip,
                                      enum conf_type type)
 {
@@ -39,9 +39,9 @@ static uint64_t hash_per_node_values(const struct conf *conf, const struct conf_
         const struct conf_settings *node = &conf->settings[i];
         const uint64_t id = name_id(node->name);
 
-        if (vip != NULL && type == CONF_TYPE_CANDIDATE)
+        if (vip != nullptr && type == CONF_TYPE_CANDIDATE)
             ret += vip->is_restricted ? id * (vip->named_candidates >> i & 1) : 0;
-        else if (vip != NULL)
+        else if (vip != nullptr)
             ret += id * vip->named_priority[i];
         else if (conf_node_index(conf, node->name) < 0)
             ret += id * (node->witness ? UINT8_MAX + 1U : node->priority);
@@ -80,21 +80,21 @@ static bool is_same_in_vip(const struct summary *summary, const struct conf_keyw
 }
 
 /* Returns the name of the section in `slot` of the new configuration, if that section existed
- * before and `key` has changed in it. Otherwise returns NULL. */
+ * before and `key` has changed in it. Otherwise returns nullptr. */
 static const char *find_changed(const struct summary *summary, const struct conf_keyword *key,
                                 unsigned slot)
 {
     const struct conf_reload *reload = summary->reload;
     const struct conf *before = reload->before;
     const struct conf *after = reload->after;
-    const void *was = NULL;
-    const char *now = NULL; /* the struct of each section begins with its name */
+    const void *was = nullptr;
+    const char *now = nullptr; /* the struct of each section begins with its name */
 
     if (key->section == CONF_SECTION_NODE) {
         if (((conf_nodes(after) & ~summary->change->nodes) >> slot & 1) == 0 ||
             (key->type == CONF_TYPE_NODE_ADDRESS && before->nodes[slot].joined &&
              after->nodes[slot].joined))
-            return NULL;
+            return nullptr;
         was = &before->nodes[slot];
         now = (const char *)&after->nodes[slot];
     } else if (key->section == CONF_SECTION_CHECK) {
@@ -105,12 +105,12 @@ static const char *find_changed(const struct summary *summary, const struct conf
                 : -1;
 
         if (former < 0 || before->checks[former].kind != after->checks[slot].kind)
-            return NULL;
+            return nullptr;
         was = &before->checks[former];
         now = (const char *)&after->checks[slot];
     } else if (key->section == CONF_SECTION_POOL) {
         if (slot >= before->pool_count || slot >= after->pool_count)
-            return NULL;
+            return nullptr;
         was = &before->pools[slot];
         now = (const char *)&after->pools[slot];
     } else {
@@ -118,9 +118,9 @@ static const char *find_changed(const struct summary *summary, const struct conf
 
         return (kept >> slot & 1) != 0 && !is_same_in_vip(summary, key, slot)
                    ? after->vips[slot].name
-                   : NULL;
+                   : nullptr;
     }
-    return conf_change_is_same_value(reload, key, was, now) ? NULL : now;
+    return conf_change_is_same_value(reload, key, was, now) ? nullptr : now;
 }
 
 static void add_key(const struct summary *summary, const struct conf_keyword *key)
@@ -130,14 +130,14 @@ static void add_key(const struct summary *summary, const struct conf_keyword *ke
         [CONF_SECTION_VIP_NODE] = {"node ", "VIP"}, [CONF_SECTION_NOTIFY] = {"notify ", "VIP"},
         [CONF_SECTION_POOL] = {"", "pool"},         [CONF_SECTION_CHECK] = {"", "check"}};
     const char *const *noun = nouns[key->section];
-    const char *name = NULL;
+    const char *name = nullptr;
     unsigned count = 0;
 
     for (unsigned slot = 0; slot < NODES_MAX; slot++) {
         const char *changed = find_changed(summary, key, slot);
 
-        count += changed != NULL ? 1 : 0;
-        name = changed != NULL ? changed : name;
+        count += changed != nullptr ? 1 : 0;
+        name = changed != nullptr ? changed : name;
     }
     if (count == 1)
         (void)buffer_append_or_mark(summary->text, summary->size, "%s%s%s of %s %s changed",
@@ -177,14 +177,14 @@ void conf_change_text(const struct conf_reload *reload, const struct conf_change
     add_count(&summary, change->vips & conf_vips(before), "VIP", "removed");
     add_count(&summary, checks_only_in(after, before), "check", "added");
     add_count(&summary, checks_only_in(before, after), "check", "removed");
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (key->section != CONF_SECTION_TOP)
             add_key(&summary, key);
         else if (!conf_change_is_same_value(reload, key, before, after))
             (void)buffer_append_or_mark(text, size, "%s%s changed", buffer_separator(text, ", "),
                                         key->name);
-    if (change->nodes == 0 && hash_per_node_values(before, NULL, CONF_TYPE_COUNT) !=
-                                  hash_per_node_values(after, NULL, CONF_TYPE_COUNT))
+    if (change->nodes == 0 && hash_per_node_values(before, nullptr, CONF_TYPE_COUNT) !=
+                                  hash_per_node_values(after, nullptr, CONF_TYPE_COUNT))
         (void)buffer_append_or_mark(text, size, "%ssettings of an absent node changed",
                                     buffer_separator(text, ", "));
     if (text[0] == '\0')

@@ -17,20 +17,20 @@
 
 bool conf_is_one_of(const char *text, const char *const *words)
 {
-    while (*words != NULL && strcasecmp(text, *words) != 0)
+    while (*words != nullptr && strcasecmp(text, *words) != 0)
         words++;
-    return *words != NULL;
+    return *words != nullptr;
 }
 
 bool conf_typo_is_off(const char *text)
 {
     return conf_is_one_of(
-        text, (const char *const[]){"no", "false", "off", "none", "never", "disabled", NULL});
+        text, (const char *const[]){"no", "false", "off", "none", "never", "disabled", nullptr});
 }
 
 bool conf_typo_is_on(const char *text)
 {
-    return conf_is_one_of(text, (const char *const[]){"yes", "true", "on", NULL});
+    return conf_is_one_of(text, (const char *const[]){"yes", "true", "on", nullptr});
 }
 
 bool conf_typo_is_mistyped_address(const char *host)
@@ -69,11 +69,12 @@ bool conf_typo_is_octal(const char *host, size_t length)
 static bool ends_with_host(const char *word, size_t length)
 {
     const char *scheme = memmem(word, length, "://", 3);
-    const char *host = scheme != NULL ? scheme + 3 : word;
+    const char *host = scheme != nullptr ? scheme + 3 : word;
     const size_t left = length - (size_t)(host - word);
     const char *colon = memchr(host, ':', left);
 
-    return memchr(host, '/', left) == NULL && (colon == NULL || colon != memrchr(host, ':', left));
+    return memchr(host, '/', left) == nullptr &&
+           (colon == nullptr || colon != memrchr(host, ':', left));
 }
 
 /* Returns true if `text`, which follows "#NUMBER", ends the value rather than continuing a comment
@@ -83,7 +84,7 @@ static bool is_end_of_value(const char *text)
     const char *next = text + strspn(text, " \t\r");
     const char *after_key = next + strspn(next, "abcdefghijklmnopqrstuvwxyz_");
 
-    return *next == '\0' || strchr("\n#/}", *next) != NULL ||
+    return *next == '\0' || strchr("\n#/}", *next) != nullptr ||
            (next > text && after_key[strspn(after_key, " \t")] == '=');
 }
 

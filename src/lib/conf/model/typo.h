@@ -9,7 +9,7 @@
 
 struct conf_token;
 
-/* Looks for `text` in a NULL-terminated list, ignoring case. */
+/* Looks for `text` in a nullptr-terminated list, ignoring case. */
 bool conf_is_one_of(const char *text, const char *const *words);
 /* Returns true for "no", "false", "none" and similar attempts to turn a setting off. */
 bool conf_typo_is_off(const char *text);

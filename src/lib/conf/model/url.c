@@ -18,7 +18,7 @@ struct conf_url conf_url_split(const char *text)
     const char *path = authority + strcspn(authority, "/?#");
     const char *path_end = path + strcspn(path, "?#");
     const char *at_sign = memrchr(authority, '@', (size_t)(path - authority));
-    const char *host = at_sign != NULL ? at_sign + 1 : authority;
+    const char *host = at_sign != nullptr ? at_sign + 1 : authority;
     const char *bracket = host[0] == '[' ? host + strcspn(host, "]/?#") : host;
     const char *port = bracket + strcspn(bracket, ":/?#");
 
@@ -79,10 +79,10 @@ static bool has_valid_host(const struct conf_url *url)
         return strchr(host, ']') == url->port - 1 && conf_address_parse(inside, &address);
     }
     for (size_t i = 0; i < url->host_length; i++)
-        if (is_ascii(host[i]) && strchr(CONF_ALPHANUMERIC "._-", host[i]) == NULL)
+        if (is_ascii(host[i]) && strchr(CONF_ALPHANUMERIC "._-", host[i]) == nullptr)
             return false;
     return url->host_length > 0 && host[0] != '.' &&
-           memmem(host, url->host_length, "..", 2) == NULL;
+           memmem(host, url->host_length, "..", 2) == nullptr;
 }
 
 static bool has_valid_port(const struct conf_url *url)
@@ -110,10 +110,10 @@ const char *conf_url_parse(const char *text, struct conf_url *ret)
     if (!has_valid_host(&url))
         return "has no valid host name";
     if (!has_valid_port(&url))
-        return strchr(url.path, '@') != NULL ? "has no valid port " CONF_PASSWORD_HINT
-                                             : "has no valid port";
+        return strchr(url.path, '@') != nullptr ? "has no valid port " CONF_PASSWORD_HINT
+                                                : "has no valid port";
     *ret = url;
-    return NULL;
+    return nullptr;
 }
 
 const char *conf_url_warning(const char *text)
@@ -124,12 +124,12 @@ const char *conf_url_warning(const char *text)
         return "has a second @, so requests fail; write an @ in the user name or password as %40";
     if (url.fragment[0] != '\0')
         return "is sent only up to its #; write the # as %23, or remove it and what follows";
-    if (url.host[0] == '[' && memchr(url.host, ':', url.host_length) == NULL)
+    if (url.host[0] == '[' && memchr(url.host, ':', url.host_length) == nullptr)
         return "has brackets around a host that is not an IPv6 address; remove them";
     /* libcurl converts such a name only in a UTF-8 locale, which a host or image may lack. */
     for (size_t i = 0; i < url.host_length; i++)
         if (!is_ascii(url.host[i]))
             return "has an international host name, so requests fail; write the name in Punycode "
                    "(xn--...), as 'idn2 NAME' prints it";
-    return NULL;
+    return nullptr;
 }

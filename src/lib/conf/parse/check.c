@@ -68,14 +68,14 @@ static int parse_docker_socket(struct conf_input *in)
 {
     char host[CONF_HOST_MAX + 1];
     uint16_t port;
-    if (strstr(in->text, "://") == NULL || strncmp(in->text, "unix://", 7) == 0)
+    if (strstr(in->text, "://") == nullptr || strncmp(in->text, "unix://", 7) == 0)
         return parse_unix_socket(in);
     if (strncmp(in->text, CONF_DOCKER_TCP, strlen(CONF_DOCKER_TCP)) != 0 ||
         !split_engine(in->text + strlen(CONF_DOCKER_TCP), host, &port))
         return conf_fail(in->place,
                          "expected the path of a socket, or the address of a socket proxy "
                          "without TLS, such as tcp://127.0.0.1:2375");
-    const bool is_v6 = strchr(host, ':') != NULL;
+    const bool is_v6 = strchr(host, ':') != nullptr;
     if (!is_v6 && check_host(in->place, host) < 0)
         return -1;
     (void)snprintf(in->buffer, sizeof(in->buffer), CONF_DOCKER_TCP "%s%s%s:%u", is_v6 ? "[" : "",
@@ -96,7 +96,7 @@ static int parse_container(struct conf_input *in)
                          "\"%s\" would be read as the name of a service; give the name that "
                          "'docker service ls' or 'docker ps' shows, or %s",
                          in->text,
-                         in->place->file != NULL ? "remove the check" : "unset the variable");
+                         in->place->file != nullptr ? "remove the check" : "unset the variable");
     return 0;
 }
 
@@ -107,12 +107,12 @@ static int parse_url(struct conf_input *in)
     const bool is_http =
         strncmp(in->text, "http://", 7) == 0 || strncmp(in->text, "https://", 8) == 0;
     const struct conf_url url = conf_url_split(in->text);
-    if (!is_http || url.authority[0] == '\0' || strchr(in->text, ' ') != NULL ||
+    if (!is_http || url.authority[0] == '\0' || strchr(in->text, ' ') != nullptr ||
         has_control_characters(in->text))
         return conf_fail(in->place, "not a valid URL; expected http:// or https:// and no spaces, "
                                     "such as http://127.0.0.1:8080/health");
     if (conf_typo_is_other_port(in->text, url.path) &&
-        memchr(url.authority, ':', (size_t)(url.path - url.authority)) == NULL)
+        memchr(url.authority, ':', (size_t)(url.path - url.authority)) == nullptr)
         return conf_fail(in->place, "a URL has its port after a colon, not after #");
     return check_host(in->place, url.authority);
 }
@@ -124,11 +124,11 @@ static int parse_status(struct conf_input *in)
     const char *dash = strchr(in->text, '-');
     char first[8] = "";
     uint64_t min, max;
-    size_t length = dash != NULL ? (size_t)(dash - in->text) : strlen(in->text);
+    size_t length = dash != nullptr ? (size_t)(dash - in->text) : strlen(in->text);
     if (length < sizeof(first))
         memcpy(first, in->text, length);
     if (conf_value_number(in->place, first, in->key->range, &min) < 0 ||
-        conf_value_number(in->place, dash != NULL ? dash + 1 : first, in->key->range, &max) < 0)
+        conf_value_number(in->place, dash != nullptr ? dash + 1 : first, in->key->range, &max) < 0)
         return -1;
     if (min > max)
         return conf_fail(in->place,
@@ -152,7 +152,7 @@ static int parse_contains(struct conf_input *in)
 static int parse_header(struct conf_input *in)
 {
     const char *colon = strchr(in->text, ':');
-    if (colon == NULL || colon == in->text || has_control_characters(in->text))
+    if (colon == nullptr || colon == in->text || has_control_characters(in->text))
         return conf_fail(in->place, "not a valid header; expected \"Name: value\"");
     return 0;
 }
@@ -220,7 +220,7 @@ static int parse_host_port(struct conf_input *in)
 
 static int parse_process(struct conf_input *in)
 {
-    bool is_name = strchr(in->text, '/') == NULL;
+    bool is_name = strchr(in->text, '/') == nullptr;
     if (in->text[0] == '\0' || strlen(in->text) > CONF_PATH_MAX ||
         (!is_name && in->text[0] != '/') || has_control_characters(in->text) ||
         secret_has_key(in->text))
@@ -243,7 +243,7 @@ static int parse_weight(struct conf_input *in)
 {
     bool negative = in->text[0] == '-';
     uint64_t number;
-    if (conf_value_number(NULL, in->text + (negative ? 1 : 0), in->key->range, &number) < 0)
+    if (conf_value_number(nullptr, in->text + (negative ? 1 : 0), in->key->range, &number) < 0)
         return conf_fail(in->place,
                          "\"%.64s\" is not a valid weight; expected -%d to -1 or 1 to %d", in->text,
                          (int)in->key->range.max, (int)in->key->range.max);

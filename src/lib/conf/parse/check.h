@@ -5,5 +5,5 @@
 #include "parse/draft.h"
 
 bool conf_is_dns_name(const char *text);
-/* Returns the parser for a type of check key, or NULL for any other type. */
+/* Returns the parser for a type of check key, or nullptr for any other type. */
 conf_parser *conf_check_parser(enum conf_type type);

@@ -13,7 +13,7 @@
 /* A configuration being read, with the line numbers that later error messages need. */
 struct conf_draft {
     struct conf conf;
-    const char *file; /* NULL: the environment */
+    const char *file; /* nullptr: the environment */
     struct conf_error *error;
     int node_line[NODES_MAX];
     int node_end_line[NODES_MAX];
@@ -26,7 +26,7 @@ struct conf_draft {
     int heartbeat_interface_line;
     int join_off_line; /* line of `join = no` or a similar value */
     struct {
-        struct conf_place place; /* place.key is NULL if the key is not set */
+        struct conf_place place; /* place.key is nullptr if the key is not set */
         char text[128];
     } pause_tolerance;
 };
@@ -62,5 +62,5 @@ struct conf_input {
 };
 
 /* Validates in->text, and stores the value if the field is CONF_STORED_PLAIN. For other fields, the
- * caller stores in->text, which the parser may replace, or set to NULL to store nothing. */
+ * caller stores in->text, which the parser may replace, or set to nullptr to store nothing. */
 typedef int conf_parser(struct conf_input *in);

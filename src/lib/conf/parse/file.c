@@ -25,7 +25,7 @@
 struct parser {
     struct conf_scanner scanner;
     struct conf_token token;             /* the next token */
-    const struct conf_keyword *last_key; /* the key of the last value in this section, or NULL */
+    const struct conf_keyword *last_key; /* the key of the last value in this section, or nullptr */
     int last_line;                       /* the line on which that value or its list ended */
     enum conf_section section;           /* the section being parsed */
     enum conf_section pass;              /* the kind of section that this pass stores */
@@ -57,7 +57,7 @@ static int shown_length(const struct conf_token *token)
 static bool belongs_in(enum conf_section section, enum conf_section home, const char *name)
 {
     return home == section || (section == CONF_SECTION_POOL && home == CONF_SECTION_VIP &&
-                               strcmp(name, "address") != 0 && conf_pool_refusal(name) == NULL);
+                               strcmp(name, "address") != 0 && conf_pool_refusal(name) == nullptr);
 }
 
 /* Returns true if this pass stores the current section. A pool is stored with its subsections. */
@@ -68,10 +68,10 @@ static bool is_in_this_pass(const struct parser *parser)
 
 static const struct conf_keyword *find_key(enum conf_section section, const struct conf_token *name)
 {
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (belongs_in(section, key->section, key->name) && is_word(name, key->name))
             return key;
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the section of that name that `parent` may contain, or CONF_SECTION_TOP if none. */
@@ -89,16 +89,16 @@ static bool is_section(enum conf_section parent, const struct conf_token *name)
     return find_section(parent, name) != CONF_SECTION_TOP;
 }
 
-/* Returns name number `index` in a section, counting keys and then subsections, or NULL. */
+/* Returns name number `index` in a section, counting keys and then subsections, or nullptr. */
 static const char *name_at(enum conf_section section, size_t index)
 {
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (belongs_in(section, key->section, key->name) && index-- == 0)
             return key->name;
     for (unsigned i = CONF_SECTION_TOP + 1; i < CONF_SECTION_COUNT; i++)
         if (belongs_in(section, conf_sections[i].parent, conf_sections[i].name) && index-- == 0)
             return conf_sections[i].name;
-    return NULL;
+    return nullptr;
 }
 
 /* Keys that users may expect but that do not exist, and what to use instead. */
@@ -125,9 +125,9 @@ static void append_hint(enum conf_section section, const char *word, char *text,
             return;
         }
     }
-    while (home->name != NULL && strcmp(home->name, word) != 0)
+    while (home->name != nullptr && strcmp(home->name, word) != 0)
         home++;
-    for (size_t i = 0; name_at(section, i) != NULL; i++)
+    for (size_t i = 0; name_at(section, i) != nullptr; i++)
         conf_nearest_try(&nearest, word, name_at(section, i));
     if (strncmp(word, "vrrp_", 5) == 0 || strcmp(word, "global_defs") == 0)
         (void)buffer_append_or_mark(
@@ -138,12 +138,12 @@ static void append_hint(enum conf_section section, const char *word, char *text,
         (void)buffer_append_or_mark(text, size,
                                     "a service's port is part of a check's target, such as "
                                     "tcp = \"127.0.0.1:80\"; valid");
-    else if (home->name != NULL && home->section == CONF_SECTION_TOP)
+    else if (home->name != nullptr && home->section == CONF_SECTION_TOP)
         (void)buffer_append_or_mark(text, size, "it belongs at the top level; valid");
-    else if (home->name != NULL)
+    else if (home->name != nullptr)
         (void)buffer_append_or_mark(text, size, "it belongs in a %s section; valid",
                                     conf_sections[home->section].name);
-    else if (nearest.word != NULL)
+    else if (nearest.word != nullptr)
         (void)buffer_append_or_mark(text, size, "did you mean %s? Valid", nearest.word);
     else
         (void)buffer_append_or_mark(text, size, "valid");
@@ -157,7 +157,7 @@ static int fail_with_names(const struct conf_place *place, enum conf_section sec
     char hint[160] = "";
     char names[320] = "";
     append_hint(section, word, hint, sizeof(hint));
-    for (size_t i = 0; name_at(section, i) != NULL; i++)
+    for (size_t i = 0; name_at(section, i) != nullptr; i++)
         (void)buffer_append_or_mark(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
                                     name_at(section, i));
     return conf_fail(place, "%s: unknown key%s%s; %s keys: %s", word, is_top ? "" : " in section ",
@@ -171,7 +171,7 @@ static int fail_unknown(const struct conf_place *place, enum conf_section sectio
     struct conf_token key = *token;
     (void)snprintf(word, sizeof(word), "%.*s", shown_length(token), token->begin);
     key.length -= token->begin[token->length - 1] == ':' ? 1 : 0;
-    if (key.length < token->length && find_key(section, &key) != NULL)
+    if (key.length < token->length && find_key(section, &key) != nullptr)
         return conf_fail(place, "\"%s\" ends with a colon; write %.*s = VALUE", word,
                          (int)key.length, word);
     if (key.length < token->length && is_section(section, &key))
@@ -181,7 +181,7 @@ static int fail_unknown(const struct conf_place *place, enum conf_section sectio
         return conf_fail(
             place, "a %s section cannot be inside a %s section; is a } missing before this line?",
             word, conf_sections[section].name);
-    if (section == CONF_SECTION_POOL && conf_pool_refusal(word) != NULL)
+    if (section == CONF_SECTION_POOL && conf_pool_refusal(word) != nullptr)
         return conf_fail(place, "%s: not allowed in a pool, because %s", word,
                          conf_pool_refusal(word));
     return fail_with_names(place, section, word);
@@ -226,7 +226,7 @@ static int advance(struct parser *parser)
 static bool is_known(const struct parser *parser, const struct conf_token *token)
 {
     return token->kind == CONF_TOKEN_WORD &&
-           (find_key(parser->section, token) != NULL || is_section(parser->section, token));
+           (find_key(parser->section, token) != nullptr || is_section(parser->section, token));
 }
 
 static struct conf_place place_of(const struct parser *parser, int line, const char *key)
@@ -300,8 +300,8 @@ static int fail_equals(const struct parser *parser, const struct conf_place *pla
 static int fail_item(struct parser *parser)
 {
     const struct conf_token token = parser->token;
-    const struct conf_place place = place_of(parser, token.line, NULL);
-    if ((token.kind == CONF_TOKEN_COMMA || is_text(&token)) && parser->last_key != NULL &&
+    const struct conf_place place = place_of(parser, token.line, nullptr);
+    if ((token.kind == CONF_TOKEN_COMMA || is_text(&token)) && parser->last_key != nullptr &&
         parser->last_line == token.line) {
         if (advance(parser) < 0)
             return -1;
@@ -416,7 +416,7 @@ static int items_parse(struct parser *parser, struct body *body)
     while (is_known(parser, &parser->token)) {
         const struct conf_keyword *key = find_key(parser->section, &parser->token);
         const enum conf_section inner = find_section(parser->section, &parser->token);
-        if ((key != NULL ? setting_parse(parser, body, key) : section_parse(parser, inner)) < 0)
+        if ((key != nullptr ? setting_parse(parser, body, key) : section_parse(parser, inner)) < 0)
             return -1;
     }
     return 0;
@@ -429,11 +429,11 @@ static int body_end(struct parser *parser, const struct body *body)
     const struct conf_place place = place_of(parser, parser->token.line, name);
     if (!is_in_this_pass(parser))
         return 0;
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
-        if (key->section != parser->section || key->required == NULL ||
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
+        if (key->section != parser->section || key->required == nullptr ||
             body->line[key - conf_keywords] > 0)
             continue;
-        if (name == NULL)
+        if (name == nullptr)
             return conf_fail(&place, "%s = %s is missing", key->name, key->required);
         if (conf_token_text(&place, &body->title, &parser->string) < 0)
             return -1;
@@ -487,7 +487,7 @@ static int section_parse(struct parser *parser, enum conf_section section)
     if (parser->token.kind != CONF_TOKEN_OPEN)
         return conf_fail(&place, "expected { after the section name; write %s \"NAME\" {",
                          conf_sections[section].name);
-    const struct conf_place open = place_of(parser, parser->token.line, NULL);
+    const struct conf_place open = place_of(parser, parser->token.line, nullptr);
     parser->section = section;
     parser->is_in_pool = section == CONF_SECTION_POOL || outer == CONF_SECTION_POOL;
     if (section_enter(parser, &body.title) < 0 || advance(parser) < 0 ||
@@ -501,7 +501,7 @@ static int section_parse(struct parser *parser, enum conf_section section)
         return -1;
     parser->section = outer;
     parser->is_in_pool = outer == CONF_SECTION_POOL;
-    parser->last_key = NULL;
+    parser->last_key = nullptr;
     return advance(parser);
 }
 
@@ -509,7 +509,7 @@ int conf_file_parse(struct conf_draft *draft, const char *text, size_t length)
 {
     for (unsigned pass = 0; pass < CONF_SECTION_COUNT; pass++) {
         struct parser parser = {
-            .scanner = {{draft->file, 1, NULL, draft->error}, text, text + length},
+            .scanner = {{draft->file, 1, nullptr, draft->error}, text, text + length},
             .pass = (enum conf_section)pass,
             .target = {.draft = draft},
         };

@@ -33,7 +33,7 @@ const char *conf_pool_refusal(const char *key)
     for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
         if (strcmp(key, reasons[i][0]) == 0)
             return reasons[i][1];
-    return NULL;
+    return nullptr;
 }
 
 /* Detects 192.168.4.96/28, which other tools read as a block of addresses. */
@@ -46,7 +46,7 @@ static bool is_network(const char *word)
 
     (void)snprintf(host, sizeof(host), "%.*s", length, word);
     if (word[length] == '\0' || !conf_address_parse(host, &address) ||
-        conf_value_number(NULL, word + length + 1,
+        conf_value_number(nullptr, word + length + 1,
                           (struct conf_range){1, conf_address_bits(&address) - 2U}, &prefix) < 0)
         return false;
     const struct conf_address network = conf_network_bound(address, (unsigned)prefix, false);
@@ -62,10 +62,10 @@ static int read_address(const struct conf_place *place, const char **text, struc
 
     (void)snprintf(word, sizeof(word), "%.*s", (int)(length < WORD_MAX ? length : WORD_MAX), *text);
     *text += length + strspn(*text + length, BLANKS);
-    if (strstr(word, "\xe2\x80") != NULL) /* the dashes that word processors make of a hyphen */
+    if (strstr(word, "\xe2\x80") != nullptr) /* the dashes that word processors make of a hyphen */
         return conf_fail(place, "\"%s\" has a typographic dash; use a hyphen, as in " EXAMPLE,
                          word);
-    if (strpbrk(word, ".:") == NULL)
+    if (strpbrk(word, ".:") == nullptr)
         return conf_fail(place,
                          "\"%s\" is not an IP address; write both ends of a range in full, such "
                          "as " EXAMPLE,
@@ -102,7 +102,7 @@ static int fail_overlap(const struct conf_input *in, const struct conf_vip *owne
     if (owner->pool != 0)
         return conf_fail(in->place, "%s is also in pool \"%s\"; pools must not overlap", text,
                          conf_vip_pool(in->conf, owner)->name);
-    if (in->place->file == NULL)
+    if (in->place->file == nullptr)
         return conf_fail(in->place, "%s is also a virtual IP; leave it out of the pool", text);
     return conf_fail(in->place, "%s is also an address of vip \"%s\"; leave it out of the pool",
                      text, owner->name);
@@ -114,7 +114,7 @@ static int add_address(const struct conf_input *in, const struct conf_address *a
     char text[CONF_ADDRESS_TEXT];
 
     (void)conf_address_text(address, false, text);
-    if (owner != NULL)
+    if (owner != nullptr)
         return fail_overlap(in, owner, text);
     if (conf_address_is_link_local_v6(address))
         return conf_fail(in->place, "%s is link-local, which a label cannot request", text);
@@ -182,7 +182,7 @@ int conf_pool_validate_checks(const struct conf_draft *draft)
     const struct conf *conf = &draft->conf;
 
     for (unsigned i = 0; conf_pool_vips(conf) == conf_vips(conf) && i < conf->check_count; i++) {
-        const struct conf_place place = {draft->file, draft->check_line[i], NULL, draft->error};
+        const struct conf_place place = {draft->file, draft->check_line[i], nullptr, draft->error};
 
         if (conf->checks[i].vips == 0 && !conf_check_tests_host(&conf->checks[i]))
             return conf_fail(&place,

@@ -4,7 +4,7 @@
 
 #include "parse/draft.h"
 
-/* Returns why a key or section of a vip is not allowed in a pool, or NULL if it is. */
+/* Returns why a key or section of a vip is not allowed in a pool, or nullptr if it is. */
 const char *conf_pool_refusal(const char *key);
 /* Adds a list of addresses and ranges to the pool being read. */
 int conf_pool_parse_addresses(struct conf_input *in);

@@ -99,12 +99,12 @@ static int parse_word(const struct conf_place *place, char **rest, const char *w
     while (part < PART_COUNT && strcmp(word, part_names[part]) != 0)
         part++;
     if (part < PART_COUNT)
-        value = strtok_r(NULL, " \t", rest);
+        value = strtok_r(nullptr, " \t", rest);
     else if (*seen == 0)
         part = PART_TO; /* the destination may come first, without "to" */
     else
         return fail_word(place, word);
-    if (value == NULL)
+    if (value == nullptr)
         return conf_fail(place, "missing value after \"%s\"; %s", word, allowed);
     if ((*seen >> part & 1) != 0)
         return conf_fail(place, "\"%s\" appears twice in the route", part_names[part]);
@@ -117,13 +117,13 @@ int conf_value_route(const struct conf_place *place, const char *text, struct co
     struct conf_route route = {.metric = 0};
     char copy[ROUTE_BYTES_MAX + 1];
     unsigned seen = 0;
-    char *rest = NULL;
+    char *rest = nullptr;
 
     if (strlen(text) > ROUTE_BYTES_MAX)
         return conf_fail(place, "\"%.64s...\" is too long; %s", text, allowed);
     (void)snprintf(copy, sizeof(copy), "%s", text);
-    for (const char *word = strtok_r(copy, " \t", &rest); word != NULL;
-         word = strtok_r(NULL, " \t", &rest))
+    for (const char *word = strtok_r(copy, " \t", &rest); word != nullptr;
+         word = strtok_r(nullptr, " \t", &rest))
         if (parse_word(place, &rest, word, &seen, &route) < 0)
             return -1;
     if ((seen >> PART_TO & 1) == 0)
@@ -149,31 +149,31 @@ static bool is_of_other_family(const struct conf_address *address, uint8_t famil
 }
 
 /* Returns the VIP's address that equals `wanted`, or the VIP's first address of `family` if
- * `wanted` is NULL. Returns NULL if there is none. */
+ * `wanted` is nullptr. Returns nullptr if there is none. */
 static const struct conf_address *own_address(const struct conf *conf, const struct conf_vip *vip,
                                               uint8_t family, const struct conf_address *wanted)
 {
     for (unsigned i = 0; i < vip->address_count; i++) {
         const struct conf_address *own = &conf->addresses[vip->address_first + i];
 
-        if (own->family == family && (wanted == NULL || conf_address_equal(own, wanted)))
+        if (own->family == family && (wanted == nullptr || conf_address_equal(own, wanted)))
             return own;
     }
-    return NULL;
+    return nullptr;
 }
 
 static int check_source(const struct conf_place *place, const struct conf *conf,
                         const struct conf_vip *vip, struct conf_route *route)
 {
-    const struct conf_address *own = own_address(conf, vip, route->network.family,
-                                                 route->source.family != 0 ? &route->source : NULL);
+    const struct conf_address *own = own_address(
+        conf, vip, route->network.family, route->source.family != 0 ? &route->source : nullptr);
 
-    if (route->source.family != 0 && own == NULL)
+    if (route->source.family != 0 && own == nullptr)
         return conf_fail(place,
                          "src %s is not an address of vip \"%s\"; use one that is, or remove src "
                          "to let the kernel choose",
                          CONF_ADDRESS_STRING(&route->source), vip->name);
-    if (vip->source && own != NULL)
+    if (vip->source && own != nullptr)
         route->source = *own;
     return 0;
 }

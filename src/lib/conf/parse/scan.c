@@ -71,7 +71,7 @@ static int fail_string(const struct conf_scanner *scanner, char quote)
         line--;
     for (size_t i = 0; i < ARRAY_SIZE(typographic); i++) {
         const char *found = strstr(line, typographic[i]);
-        if (found != NULL && found < scanner->at)
+        if (found != nullptr && found < scanner->at)
             return conf_fail(&scanner->place,
                              "a string opened with %c cannot be closed with %s; replace it with %c",
                              quote, typographic[i], quote);
@@ -106,7 +106,7 @@ static int fail_character(const struct conf_scanner *scanner)
     if (conf_is_invisible(code))
         return conf_fail(&scanner->place, "invisible character %s; delete it", character);
     for (size_t i = 0; i < ARRAY_SIZE(known); i++)
-        if (strstr(known[i].characters, character) != NULL)
+        if (strstr(known[i].characters, character) != nullptr)
             return conf_fail(&scanner->place, "unexpected %s: %s", character, known[i].advice);
     return conf_fail(&scanner->place, "unexpected %s; quote a value that contains this character",
                      character);
@@ -140,7 +140,7 @@ static int scan_string(struct conf_scanner *scanner, struct conf_token *ret)
  * paths. */
 static bool is_word_byte(char byte)
 {
-    return isalnum((unsigned char)byte) != 0 || (byte != '\0' && strchr("_.:/-", byte) != NULL);
+    return isalnum((unsigned char)byte) != 0 || (byte != '\0' && strchr("_.:/-", byte) != nullptr);
 }
 
 /* Directly after a word, a block comment must end on the same line. Otherwise the text is taken as
@@ -151,7 +151,7 @@ static bool begins_short_comment(const char *at)
         return false;
     const char *end = strstr(at + 2, "*/");
     const char *line_end = strchr(at, '\n');
-    return end != NULL && (line_end == NULL || end < line_end);
+    return end != nullptr && (line_end == nullptr || end < line_end);
 }
 
 /* A // inside a word starts no comment, as it may be part of a URL or path. */
@@ -182,7 +182,7 @@ int conf_scan(struct conf_scanner *scanner, struct conf_token *ret)
         scan_word(scanner, ret);
         return 0;
     }
-    if (*scanner->at == '\0' || strchr("{}=,", *scanner->at) == NULL)
+    if (*scanner->at == '\0' || strchr("{}=,", *scanner->at) == nullptr)
         return fail_character(scanner);
     ret->kind = (enum conf_token_kind) * scanner->at++;
     ret->length = 1;
@@ -197,7 +197,7 @@ static void string_append(struct conf_string *string, const char *text, size_t l
     string->length += length < room ? length : room;
 }
 
-/* Expands ${NAME} or ${NAME:-DEFAULT}. Returns the text after it, or NULL after conf_fail(). */
+/* Expands ${NAME} or ${NAME:-DEFAULT}. Returns the text after it, or nullptr after conf_fail(). */
 static const char *expand(const struct conf_place *place, const char *at, const char *end,
                           struct conf_string *ret)
 {
@@ -207,24 +207,24 @@ static const char *expand(const struct conf_place *place, const char *at, const 
     while (isalnum((unsigned char)begin[length]) != 0 || begin[length] == '_')
         length++;
     const char *rest = begin + length;
-    const char *word = is_pair(rest, ":-") ? rest + 2 : NULL;
-    const char *close = word != NULL ? word + strcspn(word, "}\\") : rest;
+    const char *word = is_pair(rest, ":-") ? rest + 2 : nullptr;
+    const char *close = word != nullptr ? word + strcspn(word, "}\\") : rest;
     if (length == 0 || length >= sizeof(name) || close >= end || *close != '}') {
         (void)conf_fail(place, "invalid variable reference; expected ${NAME} or ${NAME:-DEFAULT}, "
                                "with letters, digits and _ in NAME");
-        return NULL;
+        return nullptr;
     }
     memcpy(name, begin, length);
     const char *value = getenv(name);
-    if (value == NULL && word == NULL) {
+    if (value == nullptr && word == nullptr) {
         (void)conf_fail(place,
                         "${%.64s} is not set in the environment; set it, or write "
                         "${%.64s:-DEFAULT}",
                         name, name);
-        return NULL;
+        return nullptr;
     }
-    string_append(ret, value != NULL ? value : word,
-                  value != NULL ? strlen(value) : (size_t)(close - word));
+    string_append(ret, value != nullptr ? value : word,
+                  value != nullptr ? strlen(value) : (size_t)(close - word));
     return close + 1;
 }
 
@@ -235,7 +235,7 @@ int conf_token_text(const struct conf_place *place, const struct conf_token *tok
     const char *at = token->begin + (is_string ? 1 : 0);
     const char *end = token->begin + token->length - (is_string ? 1 : 0);
     ret->length = 0;
-    while (at != NULL && at < end && ret->length < CONF_STRING_MAX) {
+    while (at != nullptr && at < end && ret->length < CONF_STRING_MAX) {
         if (is_string && token->begin[0] == '"' && is_pair(at, "${")) {
             at = expand(place, at, end, ret);
         } else {
@@ -244,7 +244,7 @@ int conf_token_text(const struct conf_place *place, const struct conf_token *tok
         }
     }
     ret->text[ret->length] = '\0';
-    if (at == NULL)
+    if (at == nullptr)
         return -1;
     if (ret->length < CONF_STRING_MAX)
         return 0;

@@ -163,7 +163,8 @@ static int check_tls(const struct conf_target *target, const struct conf_place *
 {
     const struct conf *conf = &target->draft->conf;
     const struct conf_check *check = &conf->checks[target->check];
-    if (target->https_key != NULL && strncmp(conf_word(conf, &check->target, 0), "https:", 6) != 0)
+    if (target->https_key != nullptr &&
+        strncmp(conf_word(conf, &check->target, 0), "https:", 6) != 0)
         return conf_fail(place, "\"%s\" has %s, which applies only to an https URL", check->name,
                          target->https_key);
     if (check->cert_key_file.count > 0 && check->cert_file.count == 0)
@@ -175,7 +176,7 @@ static int check_tls(const struct conf_target *target, const struct conf_place *
     return 0;
 }
 
-/* Returns the setting that contradicts holder_only, with the reason, or NULL. */
+/* Returns the setting that contradicts holder_only, with the reason, or nullptr. */
 static const char *find_holder_only_conflict(const struct conf_check *check)
 {
     if (check->role)
@@ -186,14 +187,14 @@ static const char *find_holder_only_conflict(const struct conf_check *check)
         return "a positive weight, which would keep the VIP on the node whose service has failed";
     if (!check->rise_at_start)
         return "rise_at_start, but such a check does not run at startup";
-    return NULL;
+    return nullptr;
 }
 
 static int check_holder_only(const struct conf_target *target, const struct conf_place *place)
 {
     const struct conf_check *check = &target->draft->conf.checks[target->check];
     const char *conflict = find_holder_only_conflict(check);
-    if (check->holder_only && conflict != NULL)
+    if (check->holder_only && conflict != nullptr)
         return conf_fail(place, "\"%s\" has both holder_only and %s; remove one of them",
                          check->name, conflict);
     if (!check->holder_only &&
@@ -211,7 +212,7 @@ static int set_kind_defaults(struct conf_target *target, const struct conf_place
     if (check->kind == CONF_CHECK_CONTAINER &&
         !target->is_set[conf_keyword(CONF_SECTION_CHECK, "rise") - conf_keywords])
         check->rise = 1;
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (key->kind == check->kind && !target->is_set[key - conf_keywords] &&
             conf_set_default(target, place, key) < 0)
             return -1;
@@ -227,7 +228,7 @@ static int end_check(struct conf_target *target, const struct conf_place *place)
                          "tcp, exec, process, interface or gateway",
                          check->name);
     for (unsigned kind = 0; kind < CONF_CHECK_KIND_COUNT; kind++)
-        if (kind != check->kind && target->key_of_kind[kind] != NULL)
+        if (kind != check->kind && target->key_of_kind[kind] != nullptr)
             return conf_fail(place, "\"%s\" has %s, which applies only to %s checks", check->name,
                              target->key_of_kind[kind],
                              conf_check_kind_name((enum conf_check_kind)kind));

@@ -117,7 +117,7 @@ static int parse_program(struct conf_input *in)
     const struct conf_words *words = in->field;
     const size_t length = strcspn(in->text, " \t");
     const int shown = length < 128 ? (int)length : 128; /* an argument may be a password */
-    if (words->count == 0 && in->text[0] != '/' && memchr(in->text, '=', length) != NULL)
+    if (words->count == 0 && in->text[0] != '/' && memchr(in->text, '=', length) != nullptr)
         return conf_fail(in->place, "a command cannot begin with a variable, because programs run "
                                     "without a shell; put \"/usr/bin/env\" before it");
     if (words->count == 0 && in->text[0] != '/')
@@ -127,7 +127,7 @@ static int parse_program(struct conf_input *in)
                          shown, in->text);
     if (words->count == 0 && secret_has_key(in->text))
         return conf_fail(in->place, "the value looks like a key, not like the path of a program");
-    if (words->count == 0 && in->target->is_last && strpbrk(in->text, " \t") != NULL)
+    if (words->count == 0 && in->target->is_last && strpbrk(in->text, " \t") != nullptr)
         return conf_fail(in->place,
                          "\"%.*s ...\" is a single string; list the program and each argument "
                          "separately: %s = {\"%.*s\", \"ARGUMENT\"}",
@@ -144,7 +144,7 @@ static bool is_host_name(const char *text)
 {
     return conf_is_dns_name(text) && text[strspn(text, "0123456789.")] != '\0' && text[0] != '-' &&
            !conf_typo_is_mistyped_address(text) &&
-           (strchr(text, '.') != NULL || !secret_has_any(text));
+           (strchr(text, '.') != nullptr || !secret_has_any(text));
 }
 
 static int parse_join(struct conf_input *in)
@@ -156,7 +156,7 @@ static int parse_join(struct conf_input *in)
     if (conf_typo_is_off(in->text)) {
         in->target->draft->join_off_line = in->place->line;
         in->conf->has_join_off = true;
-        in->text = NULL;
+        in->text = nullptr;
         return 0;
     }
     if (conf_address_parse(in->text, &address))
@@ -174,7 +174,8 @@ static int defer_pause_tolerance(struct conf_input *in)
 {
     struct conf_draft *draft = in->target->draft;
     draft->pause_tolerance.place = *in->place;
-    draft->pause_tolerance.place.key = in->place->file != NULL ? in->key->name : in->key->variable;
+    draft->pause_tolerance.place.key =
+        in->place->file != nullptr ? in->key->name : in->key->variable;
     (void)snprintf(draft->pause_tolerance.text, sizeof(draft->pause_tolerance.text), "%s",
                    in->text);
     return 0;
@@ -200,10 +201,10 @@ static int parse_hook(struct conf_input *in)
     const char *name = strrchr(in->text, '/');
 
     if (in->conf->hook.count == 0) {
-        if (in->text[0] != '/' && strstr(in->text, "://") != NULL)
+        if (in->text[0] != '/' && strstr(in->text, "://") != nullptr)
             return conf_fail(in->place, "takes a program; for a URL, write webhook = \"URL\"");
         in->conf->hook_id = name_id(in->text);
-        in->conf->hook_is_cloud = name != NULL && strcmp(name, "/vipgossip-cloud") == 0;
+        in->conf->hook_is_cloud = name != nullptr && strcmp(name, "/vipgossip-cloud") == 0;
     }
     return parse_program(in);
 }
@@ -219,7 +220,7 @@ static int parse_webhook(struct conf_input *in)
     struct conf_url parts;
     const char *fault = conf_url_parse(in->text, &parts);
 
-    if (fault != NULL)
+    if (fault != nullptr)
         return conf_fail(in->place,
                          "the value %s; expected a URL, such as https://ntfy.sh/YOUR-TOPIC", fault);
     in->conf->webhook.count = 0; /* a variable overrides VIPGOSSIP_CONFIG */
@@ -228,9 +229,9 @@ static int parse_webhook(struct conf_input *in)
 
 static int parse_webhook_file(struct conf_input *in)
 {
-    if (strstr(in->text, "://") != NULL)
+    if (strstr(in->text, "://") != nullptr)
         return conf_fail(in->place, "takes the path of a file; for the URL itself, set %s",
-                         in->place->file != NULL ? "webhook" : "VIPGOSSIP_WEBHOOK");
+                         in->place->file != nullptr ? "webhook" : "VIPGOSSIP_WEBHOOK");
     return parse_path(in);
 }
 
@@ -239,9 +240,9 @@ static int parse_webhook_proxy(struct conf_input *in)
     struct conf_url parts;
     const char *fault = conf_url_parse(in->text, &parts);
 
-    if (fault == NULL && parts.path[0] != '\0' && strcmp(parts.path, "/") != 0)
+    if (fault == nullptr && parts.path[0] != '\0' && strcmp(parts.path, "/") != 0)
         fault = "has text after the host and port " CONF_PASSWORD_HINT;
-    if (fault != NULL)
+    if (fault != nullptr)
         return conf_fail(in->place,
                          "the value %s; expected a URL, such as http://proxy.example:3128", fault);
     in->conf->webhook_proxy.count = 0; /* a variable overrides VIPGOSSIP_CONFIG */
@@ -369,7 +370,7 @@ static int parse_mac(struct conf_input *in)
     if (strcasecmp(in->text, "none") == 0)
         return 0;
     /* Formatting it again rules out missing digits and trailing text, which the parser accepts. */
-    if (ether_aton_r(in->text, (struct ether_addr *)vip->mac) == NULL ||
+    if (ether_aton_r(in->text, (struct ether_addr *)vip->mac) == nullptr ||
         strcasecmp(in->text, CONF_MAC_STRING(vip->mac)) != 0)
         return conf_fail(in->place,
                          "\"%.64s\" is not a MAC address; expected an address such as "
@@ -404,7 +405,7 @@ static bool is_unit(const char *text)
     const size_t length = strlen(text);
 
     return length <= CONF_UNIT_MAX && text[0] != '-' && strspn(text, allowed) == length &&
-           type != NULL && type != text && type[1] != '\0';
+           type != nullptr && type != text && type[1] != '\0';
 }
 
 static int parse_unit(struct conf_input *in)
@@ -543,7 +544,7 @@ static int store_word(const struct conf_input *in)
 static int apply(struct conf_input *in)
 {
     const enum conf_type type = in->key->type;
-    conf_parser *parse = parsers[type] != NULL ? parsers[type] : conf_check_parser(type);
+    conf_parser *parse = parsers[type] != nullptr ? parsers[type] : conf_check_parser(type);
 
     in->conf = &in->target->draft->conf;
     in->record = record_of(in->target, in->key->section);
@@ -553,7 +554,7 @@ static int apply(struct conf_input *in)
         return -1;
     if (parse(in) < 0 || select_kind(in) < 0)
         return -1;
-    if (in->text == NULL)
+    if (in->text == nullptr)
         return 0;
     if (in->key->storage == CONF_STORED_STRING)
         (void)snprintf(in->field, in->key->size, "%s", in->text);
@@ -578,13 +579,13 @@ int conf_set_default(struct conf_target *target, const struct conf_place *place,
 {
     struct conf_input in = {
         .target = target, .place = place, .key = key, .text = key->preset, .is_default = true};
-    return key->preset != NULL ? apply(&in) : 0;
+    return key->preset != nullptr ? apply(&in) : 0;
 }
 
 void conf_set_defaults(struct conf_target *target, enum conf_section section)
 {
     const struct conf_place place = {.error = target->draft->error};
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++)
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++)
         if (key->section == section && key->storage != CONF_STORED_WORDS)
             (void)conf_set_default(target, &place, key); /* only conf_words fields can fail */
 }

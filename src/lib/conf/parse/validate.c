@@ -30,7 +30,7 @@ static int key_line(const struct conf_draft *draft, int vip, const char *name)
 static struct conf_place place_of(const struct conf_draft *draft, int line, const char *key,
                                   const char *variable)
 {
-    return (struct conf_place){draft->file, line, draft->file != NULL ? key : variable,
+    return (struct conf_place){draft->file, line, draft->file != nullptr ? key : variable,
                                draft->error};
 }
 
@@ -50,7 +50,7 @@ static struct conf_place place_of_vip(const struct conf_draft *draft, int index)
  * not safe to assume either an open or a closed cluster. */
 static int fail_join_off(const struct conf_draft *draft)
 {
-    const bool is_file = draft->file != NULL;
+    const bool is_file = draft->file != nullptr;
     const struct conf_place place = {draft->file, draft->join_off_line,
                                      is_file ? "join" : "VIPGOSSIP_JOIN", draft->error};
     return conf_fail(&place,
@@ -82,12 +82,12 @@ static int check_closed(const struct conf_draft *draft)
 static int check_open(const struct conf_draft *draft)
 {
     const struct conf *conf = &draft->conf;
-    const struct conf_place environment = {NULL, 0, "VIPGOSSIP_MODE", draft->error};
+    const struct conf_place environment = {nullptr, 0, "VIPGOSSIP_MODE", draft->error};
     for (int i = 0; i < conf->vip_count; i++) {
         const struct conf_place place = place_of_vip(draft, i);
         if (conf->vips[i].mode != CONF_QUORUM)
             continue;
-        if (draft->file == NULL)
+        if (draft->file == nullptr)
             return conf_fail(&environment, "mode quorum requires a closed cluster; list every node "
                                            "in VIPGOSSIP_PEERS, and unset VIPGOSSIP_JOIN");
         return conf_fail(&place, "\"%s\": mode quorum " NEEDS_CLOSED,
@@ -119,7 +119,7 @@ static int parse_pause_tolerance(struct conf_draft *draft)
     const struct conf_place *place = &draft->pause_tolerance.place;
     const char *text = draft->pause_tolerance.text;
     const struct conf_range range = {conf_pause_least_ns(conf->interval_ns), CONF_PAUSE_MAX_NS};
-    if (place->key == NULL ||
+    if (place->key == nullptr ||
         conf_value_duration(place, text, range, &conf->pause_tolerance_ns) == 0)
         return 0;
     conf_fail_hide(draft->error, text);
@@ -289,7 +289,7 @@ static int check_connections(struct conf_draft *draft, int index)
             "holder, which mode quorum must prevent; remove this setting, or add "
             "allow_two_servers = true%s if the service tolerates two servers",
             conf_vip_section_name(&draft->conf, vip),
-            draft->file != NULL ? "" : " (in a configuration file)");
+            draft->file != nullptr ? "" : " (in a configuration file)");
     vip->keep_connections_ns = 0;
     vip->keep_connections_unset = false;
     return 0;
@@ -373,7 +373,7 @@ static int (*const vip_rules[])(struct conf_draft *draft, int index) = {
 
 int conf_validate(struct conf_draft *draft)
 {
-    const struct conf_place place = {draft->file, 1, NULL, draft->error};
+    const struct conf_place place = {draft->file, 1, nullptr, draft->error};
     if (check_membership(draft) < 0 || parse_pause_tolerance(draft) < 0)
         return -1;
     if (draft->conf.vip_count == 0)

@@ -33,9 +33,9 @@ int conf_value_name(const struct conf_place *place, const char *text,
 
 bool conf_boolean_parse(const char *text, bool *ret)
 {
-    *ret = conf_is_one_of(text, (const char *const[]){"true", "yes", "on", "y", "1", NULL});
+    *ret = conf_is_one_of(text, (const char *const[]){"true", "yes", "on", "y", "1", nullptr});
     return *ret ||
-           conf_is_one_of(text, (const char *const[]){"false", "no", "off", "n", "0", NULL});
+           conf_is_one_of(text, (const char *const[]){"false", "no", "off", "n", "0", nullptr});
 }
 
 /* Detects a key given in place of a path. A base64 key may start with a slash; a path with a
@@ -196,19 +196,19 @@ static int address_parse(const struct conf_place *place, const char *text, struc
                          text);
     uint64_t prefix = ret->prefix;
     if (text[length] == '/' &&
-        conf_value_number(NULL, text + length + 1, (struct conf_range){1, prefix}, &prefix) < 0)
+        conf_value_number(nullptr, text + length + 1, (struct conf_range){1, prefix}, &prefix) < 0)
         return conf_fail(place, "\"%.64s\" has an invalid prefix length; expected /1 to /%u", text,
                          ret->prefix);
     ret->prefix = (uint8_t)prefix;
     const char *what = conf_address_special_kind(ret);
-    return what != NULL ? conf_fail(place, "%.64s is %s; expected a unicast address", text, what)
-                        : 0;
+    return what != nullptr ? conf_fail(place, "%.64s is %s; expected a unicast address", text, what)
+                           : 0;
 }
 
 int conf_value_node_address(const struct conf_place *place, const char *text,
                             struct conf_address *ret)
 {
-    if (strchr(text, '/') != NULL)
+    if (strchr(text, '/') != nullptr)
         return conf_fail(place,
                          "\"%.64s\" has a prefix length; expected only the host's address, such as "
                          "\"192.168.4.1\"",
@@ -256,7 +256,7 @@ static bool is_valid_address(const struct conf_address *address)
     struct conf_address read;
 
     return (address->family == AF_INET || address->family == AF_INET6) &&
-           conf_value_node_address(NULL, CONF_ADDRESS_STRING(address), &read) == 0 &&
+           conf_value_node_address(nullptr, CONF_ADDRESS_STRING(address), &read) == 0 &&
            memcmp(&read, address, sizeof(read)) == 0;
 }
 
@@ -265,7 +265,7 @@ bool conf_members_are_valid(const struct conf_members *members)
     bool is_valid = members->count < NODES_MAX;
     for (unsigned i = 0; is_valid && i < members->count; i++) {
         const struct conf_member *member = &members->items[i];
-        is_valid = memchr(member->name, '\0', sizeof(member->name)) != NULL &&
+        is_valid = memchr(member->name, '\0', sizeof(member->name)) != nullptr &&
                    name_is_valid(member->name) && member->priority != 0 &&
                    member->address_count >= 1 && member->address_count <= CONF_PATHS_MAX;
         for (unsigned path = 0; is_valid && path < member->address_count; path++)

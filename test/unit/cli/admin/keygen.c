@@ -17,8 +17,8 @@
 
 static void test_keygen_prints_a_new_key_each_time(void **state)
 {
-    struct run first = run_tool((const char *const[]){"keygen", NULL}, "");
-    struct run second = run_tool((const char *const[]){"keygen", NULL}, "");
+    struct run first = run_tool((const char *const[]){"keygen", nullptr}, "");
+    struct run second = run_tool((const char *const[]){"keygen", nullptr}, "");
     (void)state;
 
     assert_int_equal(first.code, CLI_DONE);
@@ -38,7 +38,7 @@ static void test_keygen_makes_a_file_for_its_owner_alone_whatever_the_umask(void
     struct stat status;
     (void)state;
 
-    struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
+    struct run run = run_tool((const char *const[]){"keygen", path.text, nullptr}, "");
     (void)umask(before);
     assert_int_equal(run.code, CLI_DONE);
     assert_string_equal(run.out, "");
@@ -60,7 +60,7 @@ static void test_keygen_never_overwrites_a_key(void **state)
     assert_non_null(file);
     assert_true(fputs("precious\n", file) >= 0);
     assert_int_equal(fclose(file), 0);
-    struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
+    struct run run = run_tool((const char *const[]){"keygen", path.text, nullptr}, "");
     assert_int_equal(run.code, CLI_REFUSED);
     assert_non_null(strstr(run.err, "already exists"));
     assert_non_null(strstr(run.err, path.text));
@@ -81,7 +81,7 @@ static void test_keygen_follows_no_symbolic_link(void **state)
     (void)state;
 
     assert_int_equal(symlink(target.text, path.text), 0);
-    struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
+    struct run run = run_tool((const char *const[]){"keygen", path.text, nullptr}, "");
     assert_int_equal(run.code, CLI_REFUSED);
     assert_int_equal(access(target.text, F_OK), -1);
     run_free(&run);
@@ -98,7 +98,7 @@ static void test_keygen_says_what_else_is_in_the_place_of_its_file(void **state)
     (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct run run = run_tool((const char *const[]){"keygen", cases[i][0], NULL}, "");
+        struct run run = run_tool((const char *const[]){"keygen", cases[i][0], nullptr}, "");
         assert_int_equal(run.code, CLI_REFUSED);
         assert_non_null(strstr(run.err, cases[i][1]));
         run_free(&run);
@@ -111,7 +111,7 @@ static void test_keygen_names_a_missing_directory(void **state)
     const struct path path = path_in(&directory, "missing/cluster.key");
     (void)state;
 
-    struct run run = run_tool((const char *const[]){"keygen", path.text, NULL}, "");
+    struct run run = run_tool((const char *const[]){"keygen", path.text, nullptr}, "");
     assert_int_equal(run.code, CLI_REFUSED);
     assert_non_null(strstr(run.err, "the directory does not exist"));
     run_free(&run);
@@ -127,10 +127,10 @@ static void check_warning(mode_t mode, bool expected)
 
     assert_non_null(out);
     assert_int_equal(fchmod(fileno(out), mode), 0);
-    struct run run = run_tool_to((const char *const[]){"keygen", NULL}, "", out);
+    struct run run = run_tool_to((const char *const[]){"keygen", nullptr}, "", out);
     assert_int_equal(fclose(out), 0);
     assert_int_equal(run.code, CLI_DONE);
-    assert_int_equal(strstr(run.err, "world-readable") != NULL, expected);
+    assert_int_equal(strstr(run.err, "world-readable") != nullptr, expected);
     run_free(&run);
     directory_remove(&directory);
 }
@@ -150,7 +150,7 @@ static void test_a_key_that_could_not_be_written_is_a_failure(void **state)
     (void)state;
 
     assert_non_null(out);
-    struct run run = run_tool_to((const char *const[]){"keygen", NULL}, "", out);
+    struct run run = run_tool_to((const char *const[]){"keygen", nullptr}, "", out);
     (void)fclose(out);
     assert_int_equal(run.code, CLI_REFUSED);
     assert_non_null(strstr(run.err, "cannot write the output"));
@@ -172,7 +172,7 @@ static void test_pubkey_gives_the_public_key_of_rfc_8032(void **state)
     (void)state;
 
     for (size_t i = 0; i < sizeof(known_keys) / sizeof(known_keys[0]); i++) {
-        struct run run = run_tool((const char *const[]){"pubkey", NULL}, known_keys[i][0]);
+        struct run run = run_tool((const char *const[]){"pubkey", nullptr}, known_keys[i][0]);
         assert_int_equal(run.code, CLI_DONE);
         assert_string_equal(run.out, known_keys[i][1]);
         run_free(&run);
@@ -186,7 +186,7 @@ static void test_pubkey_takes_a_key_file_as_the_daemon_does(void **state)
 
     (void)snprintf(input, sizeof(input), "\xef\xbb\xbf# the key of node 1\r\n\"%.44s\"\r\n",
                    known_keys[0][0]);
-    struct run run = run_tool((const char *const[]){"pubkey", NULL}, input);
+    struct run run = run_tool((const char *const[]){"pubkey", nullptr}, input);
     assert_int_equal(run.code, CLI_DONE);
     assert_string_equal(run.out, known_keys[0][1]);
     run_free(&run);
@@ -206,13 +206,13 @@ static void test_pubkey_refuses_what_is_no_key(void **state)
     (void)state;
 
     for (size_t i = 0; i < sizeof(inputs) / sizeof(inputs[0]); i++) {
-        struct run run = run_tool((const char *const[]){"pubkey", NULL}, inputs[i]);
+        struct run run = run_tool((const char *const[]){"pubkey", nullptr}, inputs[i]);
         assert_int_equal(run.code, CLI_REFUSED);
         assert_string_equal(run.out, "");
         assert_non_null(strstr(run.err, "standard input is not a key"));
         run_free(&run);
     }
-    struct run wide = run_tool((const char *const[]){"pubkey", NULL}, "\xff\xfen");
+    struct run wide = run_tool((const char *const[]){"pubkey", nullptr}, "\xff\xfen");
     assert_int_equal(wide.code, CLI_REFUSED);
     assert_string_equal(wide.err,
                         "vipgossip: standard input is UTF-16 text; convert it to UTF-8\n");
@@ -220,7 +220,7 @@ static void test_pubkey_refuses_what_is_no_key(void **state)
     memset(longest, ' ', sizeof(longest) - 1);
     longest[sizeof(longest) - 1] = '\0';
     memcpy(longest, known_keys[0][0], KEY_LINE - 1);
-    struct run run = run_tool((const char *const[]){"pubkey", NULL}, longest);
+    struct run run = run_tool((const char *const[]){"pubkey", nullptr}, longest);
     assert_int_equal(run.code, CLI_REFUSED);
     run_free(&run);
 }
@@ -241,5 +241,5 @@ int main(void)
         cmocka_unit_test(test_pubkey_refuses_what_is_no_key),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

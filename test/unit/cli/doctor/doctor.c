@@ -397,5 +397,5 @@ int main(void)
         CHECKED(test_ip_vs_is_explained_and_a_service_on_a_vip_is_named),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -43,7 +43,7 @@ static bool offers_way_out(const struct patient *patient)
     struct doctor_line line = {0};
 
     assert_true(doctor_say_boot_wait(&patient->doctor, &line));
-    return strstr(line.remedy, "'systemctl stop " UNIT_BOOT_ORDER "'") != NULL;
+    return strstr(line.remedy, "'systemctl stop " UNIT_BOOT_ORDER "'") != nullptr;
 }
 
 static void test_the_way_out_is_offered_only_if_no_host_answers_for_a_vip(void **state)
@@ -109,5 +109,5 @@ int main(void)
         CHECKED(test_a_cycle_of_waiting_units_ends_the_search),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

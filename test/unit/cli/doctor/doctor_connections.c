@@ -126,5 +126,5 @@ int main(void)
         KEEPING(test_what_the_daemon_could_not_do_is_said),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

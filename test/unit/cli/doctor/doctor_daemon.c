@@ -341,7 +341,7 @@ static void test_the_script_in_keepalived_notify_can_move_a_cloud_address(void *
     lay(patient, "/sys/class/dmi/id/sys_vendor", "Amazon EC2\n");
     patient->doctor.conf.notify_count = 1;
     expect(patient, doctor_cloud, DOCTOR_WARN, "only an API call", "Set hook");
-    patient->doctor.file = NULL;
+    patient->doctor.file = nullptr;
     expect(patient, doctor_cloud, DOCTOR_OK, "a notify script is configured", "");
     patient->doctor.conf.notify_count = 0;
     expect(patient, doctor_cloud, DOCTOR_WARN, "only an API call", "Set hook");
@@ -582,5 +582,5 @@ int main(void)
         CHECKED(test_a_problem_that_status_refers_to_doctor_leads_to_a_log),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

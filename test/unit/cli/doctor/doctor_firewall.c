@@ -118,5 +118,5 @@ int main(void)
         CHECKED(test_rules_that_cannot_be_read_are_not_ok), /* last: it changes PATH */
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

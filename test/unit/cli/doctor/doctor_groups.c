@@ -131,5 +131,5 @@ int main(void)
         CHECKED(test_a_token_file_that_others_can_read_is_reported),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -168,5 +168,5 @@ int main(void)
         CHECKED(test_a_container_finds_keepalived_by_its_socket),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -52,5 +52,5 @@ int main(void)
         CHECKED(test_a_container_is_told_no_limit_that_would_keep_it_from_starting),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -71,5 +71,5 @@ int main(void)
         CHECKED(test_a_macvlan_cannot_receive_another_mac_address),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

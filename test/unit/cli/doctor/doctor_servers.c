@@ -195,5 +195,5 @@ int main(void)
         CHECKED(test_mode_quorum_is_not_advised_a_longer_lifetime),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

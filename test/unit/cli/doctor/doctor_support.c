@@ -45,7 +45,7 @@ int patient_set_up(void **state)
                                  .addresses = patient->addresses,
                                  .routes = patient->routes};
     doctor->root = patient->root;
-    doctor->status = snapshot_parse(NULL);
+    doctor->status = snapshot_parse(nullptr);
     doctor->source = doctor->file = "vipgossip.conf";
     doctor->socket = "control.sock";
     doctor->has_conf = doctor->has_host = true;
@@ -91,7 +91,7 @@ void lay(const struct patient *patient, const char *path, const char *text)
     FILE *file;
 
     (void)snprintf(whole, sizeof(whole), "%s%s", patient->root, path);
-    for (char *slash = strchr(whole + strlen(patient->root) + 1, '/'); slash != NULL;
+    for (char *slash = strchr(whole + strlen(patient->root) + 1, '/'); slash != nullptr;
          slash = strchr(slash + 1, '/')) {
         *slash = '\0';
         (void)mkdir(whole, 0755);
@@ -120,7 +120,7 @@ void lay_unit(const struct patient *patient, const char *name, const char *prope
 
 void answer(struct patient *patient, const char *json)
 {
-    json_t *facts = json_loads(json, 0, NULL);
+    json_t *facts = json_loads(json, 0, nullptr);
 
     assert_non_null(facts);
     snapshot_free(patient->doctor.status);
@@ -148,7 +148,7 @@ static void expect_advice_for_a_container(const struct patient *patient, doctor_
     check(&doctor, &line);
     snapshot_free(doctor.status);
     for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
-        if (strstr(line.remedy, absent[i]) != NULL)
+        if (strstr(line.remedy, absent[i]) != nullptr)
             fail_msg("a container is told: %s", line.remedy);
 }
 
@@ -167,7 +167,7 @@ static void expect_advice_without_systemd(const struct patient *patient, doctor_
     check(&doctor, &line);
     problems_deinit(&doctor.problems);
     snapshot_free(doctor.status);
-    if (strstr(line.remedy, "systemctl") != NULL || strstr(line.remedy, "journalctl") != NULL)
+    if (strstr(line.remedy, "systemctl") != nullptr || strstr(line.remedy, "journalctl") != nullptr)
         fail_msg("a host without systemd is told: %s", line.remedy);
 }
 
@@ -177,8 +177,8 @@ void expect(const struct patient *patient, doctor_check *check, enum doctor_resu
     struct doctor_line line = {0};
 
     check(&patient->doctor, &line);
-    if (line.result != result || strstr(line.detail, detail) == NULL ||
-        strstr(line.remedy, remedy) == NULL || (remedy[0] == '\0' && line.remedy[0] != '\0'))
+    if (line.result != result || strstr(line.detail, detail) == nullptr ||
+        strstr(line.remedy, remedy) == nullptr || (remedy[0] == '\0' && line.remedy[0] != '\0'))
         fail_msg("%d '%s' '%s', and not %d '%s' '%s'", (int)line.result, line.detail, line.remedy,
                  (int)result, detail, remedy);
     expect_advice_for_a_container(patient, check);

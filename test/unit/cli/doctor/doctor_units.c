@@ -212,5 +212,5 @@ int main(void)
         CHECKED(test_a_shared_unit_may_run_on_the_holder_of_either_vip),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -72,5 +72,5 @@ int main(void)
         cmocka_unit_test(test_what_is_no_time_is_refused),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

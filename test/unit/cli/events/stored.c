@@ -59,5 +59,5 @@ int main(void)
         cmocka_unit_test(test_what_a_daemon_has_kept_is_read_in_its_order),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -25,15 +25,15 @@ struct shown {
 
 static void print(FILE *out, const struct statement *one)
 {
-    for (; one != NULL; one = one->next) {
+    for (; one != nullptr; one = one->next) {
         for (unsigned i = 0; i < one->word_count; i++)
             (void)fprintf(out, "%s%s", i > 0 ? " " : "", one->words[i]);
-        if (one->child != NULL) {
+        if (one->child != nullptr) {
             (void)fprintf(out, "{");
             print(out, one->child);
             (void)fprintf(out, "}");
         }
-        (void)fprintf(out, one->next != NULL ? ";" : "");
+        (void)fprintf(out, one->next != nullptr ? ";" : "");
     }
 }
 
@@ -266,5 +266,5 @@ int main(void)
         cmocka_unit_test(test_a_script_becomes_a_native_check_only_if_that_means_the_same),
         cmocka_unit_test(test_values_are_numbers_seconds_and_addresses),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

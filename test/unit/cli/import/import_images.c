@@ -28,7 +28,7 @@
 struct example {
     const char *variables[12]; /* without their prefix */
     const char *meaning;
-    const char *note; /* what both readers must report, or NULL */
+    const char *note; /* what both readers must report, or nullptr */
 };
 
 struct reading {
@@ -49,16 +49,16 @@ static void read_as_daemon(const struct example *example)
 
     assert_int_equal(clearenv(), 0);
     assert_int_equal(setenv("VIPGOSSIP_KEY", KEY, 1), 0);
-    for (const char *const *one = example->variables; *one != NULL; one++) {
+    for (const char *const *one = example->variables; *one != nullptr; one++) {
         char name[64] = "";
 
         (void)buffer_append(name, sizeof(name), "KEEPALIVED_%.*s", (int)strcspn(*one, "="), *one);
         assert_int_equal(setenv(name, strchr(*one, '=') + 1, 1), 0);
     }
-    if (conf_read_environment(NULL, &reading.conf, &error) < 0)
+    if (conf_read_environment(nullptr, &reading.conf, &error) < 0)
         fail_msg("%s", error.text);
     reading.notes[0] = '\0';
-    conf_environment_notes(NULL, collect, reading.notes);
+    conf_environment_notes(nullptr, collect, reading.notes);
     assert_int_equal(clearenv(), 0);
 }
 
@@ -68,18 +68,18 @@ static void read_by_import(const struct example *example)
     const int fd = memfd_create("vipgossip.conf", MFD_CLOEXEC);
     struct conf_error error;
 
-    for (const char *const *one = example->variables; *one != NULL; one++)
+    for (const char *const *one = example->variables; *one != nullptr; one++)
         (void)buffer_append(text, sizeof(text), "KEEPALIVED_%s\n", *one);
     const struct import_file file = {"-", fmemopen(text, strlen(text), "r")};
     FILE *out = fdopen(fd, "w");
     FILE *err = fmemopen(reading.notes, sizeof(reading.notes), "w");
-    assert_true(file.stream != NULL && out != NULL && err != NULL);
+    assert_true(file.stream != nullptr && out != nullptr && err != nullptr);
     const enum import_result result = import_files(&file, 1, out, err);
     assert_int_equal(fclose(err) | fclose(file.stream) | fflush(out), 0);
     if (result == IMPORT_FAILED)
         fail_msg("%s", reading.notes);
     (void)buffer_append(path, sizeof(path), "/proc/self/fd/%d", fd);
-    if (conf_read_file(path, NULL, &reading.conf, &error) < 0)
+    if (conf_read_file(path, nullptr, &reading.conf, &error) < 0)
         fail_msg("%s", error.text);
     assert_int_equal(fclose(out), 0);
 }
@@ -168,7 +168,7 @@ static void assert_reading(const struct example *example, const char *reader)
     describe(&reading.conf, found);
     if (strcmp(found, example->meaning) != 0)
         fail_msg("%s reads\n  %s\nand not\n  %s", reader, found, example->meaning);
-    if (example->note != NULL && strstr(reading.notes, example->note) == NULL)
+    if (example->note != nullptr && strstr(reading.notes, example->note) == nullptr)
         fail_msg("%s does not report \"%s\":\n%s", reader, example->note, reading.notes);
 }
 
@@ -180,7 +180,7 @@ static void remove_advised_delay(struct conf *conf)
 
         (void)buffer_append(advice, sizeof(advice), "set VIPGOSSIP_PREEMPT_DELAY=%us too",
                             (unsigned)(conf->vips[i].preempt_delay_ns / NS_PER_S));
-        if (strstr(reading.notes, advice) != NULL)
+        if (strstr(reading.notes, advice) != nullptr)
             conf->vips[i].preempt_delay_ns = 0;
     }
 }
@@ -190,14 +190,14 @@ static void remove_reported_patience(struct conf *conf)
 {
     for (struct conf_check *one = conf->checks; one < conf->checks + conf->check_count; one++) {
         char report[128] = "";
-        char *rest = NULL;
+        char *rest = nullptr;
 
         (void)buffer_append(report, sizeof(report), "check %s has rise = ", one->name);
         const char *found = strstr(reading.notes, report);
-        if (found == NULL)
+        if (found == nullptr)
             continue;
         one->rise = (uint8_t)strtol(found + strlen(report), &rest, 10);
-        one->fall = (uint8_t)strtol(rest + strlen(" and fall = "), NULL, 10);
+        one->fall = (uint8_t)strtol(rest + strlen(" and fall = "), nullptr, 10);
     }
 }
 
@@ -405,5 +405,5 @@ int main(void)
         cmocka_unit_test(test_check_ip_never_selects_another_host_on_the_network),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -139,5 +139,5 @@ int main(void)
         cmocka_unit_test(test_only_a_drain_counts_if_the_weight_is_too_small),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

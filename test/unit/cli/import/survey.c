@@ -227,5 +227,5 @@ int main(void)
         CHECKED(test_the_two_delays_are_kept_apart),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

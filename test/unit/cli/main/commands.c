@@ -21,7 +21,7 @@ struct usage_case {
 };
 
 static const struct usage_case usage_cases[] = {
-    {{NULL}, CLI_USAGE, "", "Usage: vipgossip"},
+    {{nullptr}, CLI_USAGE, "", "Usage: vipgossip"},
     {{"--help"}, CLI_DONE, "Usage: vipgossip", ""},
     {{"-h"}, CLI_DONE, "Keys:\n  keygen ", ""},
     {{"help"}, CLI_DONE, "Usage: vipgossip", ""},
@@ -70,7 +70,7 @@ static void assert_said(const char *text, const char *expected)
 {
     if (expected[0] == '\0')
         assert_string_equal(text, "");
-    else if (strstr(text, expected) == NULL)
+    else if (strstr(text, expected) == nullptr)
         fail_msg("'%s' is not in '%s'", expected, text);
 }
 
@@ -91,9 +91,9 @@ static void test_without_a_daemon_every_question_ends_with_3_and_names_the_socke
 {
     const struct directory directory = directory_make();
     const struct path path = path_in(&directory, "control.sock");
-    const char *const status[] = {"status", "--socket", path.text, NULL};
-    const char *const json[] = {"--socket", path.text, "status", "--json", NULL};
-    const char *const events[] = {"events", "--socket", path.text, NULL};
+    const char *const status[] = {"status", "--socket", path.text, nullptr};
+    const char *const json[] = {"--socket", path.text, "status", "--json", nullptr};
+    const char *const events[] = {"events", "--socket", path.text, nullptr};
     (void)state;
 
     struct run run = run_tool(status, "");
@@ -123,7 +123,7 @@ static void test_a_socket_path_that_is_too_long_is_refused(void **state)
 
     memset(path, 'a', sizeof(path) - 1);
     path[sizeof(path) - 1] = '\0';
-    struct run run = run_tool((const char *const[]){"status", "--socket", path, NULL}, "");
+    struct run run = run_tool((const char *const[]){"status", "--socket", path, nullptr}, "");
     assert_int_equal(run.code, 3);
     assert_said(run.out, "must have 1 to 107 bytes");
     run_free(&run);
@@ -155,13 +155,13 @@ static void pack_facts(struct packed *packed, const char *holder)
     (void)msgpack_pack_array(&packed->packer, 1);
     (void)msgpack_pack_map(&packed->packer, 5);
     pack_text(packed, "verdict");
-    pack_text(packed, holder != NULL ? "served" : "down");
+    pack_text(packed, holder != nullptr ? "served" : "down");
     pack_text(packed, "since_ms");
     (void)msgpack_pack_int(&packed->packer, 10000);
     pack_text(packed, "name");
     pack_text(packed, "ingress");
     pack_text(packed, "holder");
-    if (holder != NULL)
+    if (holder != nullptr)
         pack_text(packed, holder);
     else
         (void)msgpack_pack_nil(&packed->packer);
@@ -186,7 +186,7 @@ static struct run run_against(const char *const arguments[4], const msgpack_sbuf
     const char *all[7] = {"--socket", path.text};
     struct daemon daemon = daemon_start(path.text, answer->data, answer->size);
 
-    for (size_t i = 0; i < 4 && arguments[i] != NULL; i++)
+    for (size_t i = 0; i < 4 && arguments[i] != nullptr; i++)
         all[i + 2] = arguments[i];
     struct run run = run_tool(all, "");
     assert_string_equal(daemon_finish(&daemon).text, request);
@@ -209,7 +209,7 @@ static void test_status_is_a_verdict_then_tables_and_exits_with_the_verdict(void
     run_free(&run);
     msgpack_sbuffer_destroy(&facts.buffer);
 
-    pack_facts(&facts, NULL);
+    pack_facts(&facts, nullptr);
     run = run_against((const char *const[4]){"status"}, &facts.buffer, "status");
     assert_int_equal(run.code, 2);
     assert_memory_equal(run.out, "CRITICAL: ingress is down", 25);
@@ -259,7 +259,7 @@ static void pack_event(struct packed *packed, const char *const pairs[][2], uint
     (void)msgpack_pack_map(&packed->packer, count);
     for (uint32_t i = 0; i < count; i++) {
         pack_text(packed, pairs[i][0]);
-        if (pairs[i][1] != NULL)
+        if (pairs[i][1] != nullptr)
             pack_text(packed, pairs[i][1]);
         else
             (void)msgpack_pack_nil(&packed->packer);
@@ -272,17 +272,17 @@ static void pack_events(struct packed *packed)
         {"time", "2026-11-22T14:03:11.123Z"},
         {"kind", "holder"},
         {"vip", "ingress"},
-        {"node", NULL},
+        {"node", nullptr},
         {"from", "swarm-1"},
-        {"to", NULL},
+        {"to", nullptr},
         {"reason", "its holder died"},
-        {"error", NULL},
+        {"error", nullptr},
     };
     static const char *const refused[][2] = {
         {"time", "2026-11-22T14:03:11.500Z"},
         {"kind", "state"},
         {"vip", "ingress"},
-        {"node", NULL},
+        {"node", nullptr},
         {"from", "claiming"},
         {"to", "fault"},
         {"reason", "the kernel refused"},
@@ -291,7 +291,7 @@ static void pack_events(struct packed *packed)
     static const char *const silent[][2] = {
         {"time", "2026-11-22T14:03:12.000Z"},
         {"kind", "node"},
-        {"vip", NULL},
+        {"vip", nullptr},
         {"node", "swarm-1"},
         {"from", "alive"},
         {"to", "suspect"},
@@ -403,7 +403,8 @@ static void test_a_refusal_is_told_as_it_is_also_when_it_comes_before_the_questi
         const struct directory directory = directory_make();
         const struct path path = path_in(&directory, "control.sock");
         struct daemon daemon = daemon_start_hasty(path.text, refusal, sizeof(refusal) - 1);
-        struct run run = run_tool((const char *const[]){"drain", "--socket", path.text, NULL}, "");
+        struct run run =
+            run_tool((const char *const[]){"drain", "--socket", path.text, nullptr}, "");
 
         assert_int_equal(run.code, CLI_REFUSED);
         assert_string_equal(run.err, "vipgossip: vipgossipd refused the request: full: wait\n");
@@ -427,7 +428,7 @@ static void test_an_answer_larger_than_the_bound_is_refused(void **state)
     for (size_t at = 3; at + 3 < length; at += 3 + 65535)
         memcpy(answer.data + at, "\xda\xff\xff", 3);
     struct daemon daemon = daemon_start(path.text, answer.data, answer.size);
-    struct run run = run_tool((const char *const[]){"status", "--socket", path.text, NULL}, "");
+    struct run run = run_tool((const char *const[]){"status", "--socket", path.text, nullptr}, "");
     assert_int_equal(run.code, 3);
     assert_said(run.out, "is larger than 4194304 bytes");
     (void)daemon_finish(&daemon);
@@ -452,5 +453,5 @@ int main(void)
         cmocka_unit_test(test_an_answer_larger_than_the_bound_is_refused),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -14,7 +14,7 @@
 static char *metrics_in(enum metrics_format format, const char *facts)
 {
     char *text = strdup(facts);
-    char *ret = NULL;
+    char *ret = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&ret, &size);
 
@@ -23,7 +23,7 @@ static char *metrics_in(enum metrics_format format, const char *facts)
     for (char *at = text; *at != '\0'; at++)
         if (*at == '\'')
             *at = '"';
-    json_t *json = json_loads(text, 0, NULL);
+    json_t *json = json_loads(text, 0, nullptr);
     assert_non_null(json);
     metrics_print(json, format, out);
     assert_int_equal(fclose(out), 0);
@@ -41,7 +41,7 @@ static void assert_has(const char *metrics, const char *line)
 {
     const char *at = strstr(metrics, line);
 
-    if (at == NULL)
+    if (at == nullptr)
         fail_msg("no line %s in:\n%s", line, metrics);
     assert_true(at == metrics || at[-1] == '\n');
     assert_int_equal(at[strlen(line)], '\n');
@@ -138,7 +138,7 @@ static void test_each_family_has_its_type_and_help_once_before_its_samples(void 
     unsigned families = 0;
 
     (void)state;
-    for (char *line = strsep(&rest, "\n"); line != NULL && *line != '\0';
+    for (char *line = strsep(&rest, "\n"); line != nullptr && *line != '\0';
          line = strsep(&rest, "\n")) {
         if (strncmp(line, "# TYPE ", 7) == 0) {
             assert_int_equal(sscanf(line + 7, "%127s", family), 1);
@@ -221,7 +221,7 @@ static void test_the_holder_alone_says_how_many_connections_it_passes_to_whom(vo
 static void *no_memory(size_t size)
 {
     (void)size;
-    return NULL;
+    return nullptr;
 }
 
 static void test_without_memory_the_status_is_unknown(void **state)
@@ -253,5 +253,5 @@ int main(void)
         cmocka_unit_test(test_a_name_cannot_end_its_label),
         cmocka_unit_test(test_the_holder_alone_says_how_many_connections_it_passes_to_whom),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

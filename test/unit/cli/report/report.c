@@ -12,7 +12,7 @@
 
 static char *printed(const char *text, json_t *secrets)
 {
-    char *ret = NULL;
+    char *ret = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&ret, &size);
 
@@ -144,7 +144,7 @@ static void test_no_password_and_no_typo_shows_a_secret(void **state)
         json_t *secrets = json_array();
         char *got = printed(texts[i], secrets);
 
-        if (strstr(got, "XX") != NULL)
+        if (strstr(got, "XX") != nullptr)
             fail_msg("%s", got);
         free(got);
         json_decref(secrets);
@@ -179,5 +179,5 @@ int main(void)
         cmocka_unit_test(test_an_error_keeps_its_place_and_quotes_nothing),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -122,7 +122,7 @@ static void test_the_target_of_a_link_is_replaced_with_its_owner_mode_and_attrib
     assert_int_equal(stat(target.text, &status), 0);
     assert_int_equal(status.st_mode & 07777, 0440);
     assert_int_equal(status.st_gid, group);
-    assert_int_equal(getxattr(target.text, "user.test", NULL, 0), has_attribute ? 1 : -1);
+    assert_int_equal(getxattr(target.text, "user.test", nullptr, 0), has_attribute ? 1 : -1);
     directory_remove(&directory);
 }
 
@@ -141,11 +141,11 @@ static void test_wrong_arguments_and_input_are_refused_without_printing_a_key(vo
     static const char *const inputs[] = {"", "# none\n", NEW "x\n", NEW "\n" OLD "\n"};
     (void)state;
 
-    assert_refused((const char *const[]){"rotate", NULL}, "", CLI_USAGE);
-    assert_refused((const char *const[]){"rotate", NEW, NULL}, "", CLI_USAGE);
-    assert_refused((const char *const[]){"rotate", "add", NEW, NULL}, "", CLI_USAGE);
+    assert_refused((const char *const[]){"rotate", nullptr}, "", CLI_USAGE);
+    assert_refused((const char *const[]){"rotate", NEW, nullptr}, "", CLI_USAGE);
+    assert_refused((const char *const[]){"rotate", "add", NEW, nullptr}, "", CLI_USAGE);
     for (size_t i = 0; i < sizeof(inputs) / sizeof(inputs[0]); i++)
-        assert_refused((const char *const[]){"rotate", "add", NULL}, inputs[i], CLI_REFUSED);
+        assert_refused((const char *const[]){"rotate", "add", nullptr}, inputs[i], CLI_REFUSED);
 }
 
 int main(void)
@@ -158,5 +158,5 @@ int main(void)
         cmocka_unit_test(test_wrong_arguments_and_input_are_refused_without_printing_a_key),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -48,7 +48,7 @@ static void test_a_host_is_named_by_an_address_or_by_its_own_names(void **state)
     for (size_t i = 0; i < sizeof(foreign) / sizeof(foreign[0]); i++)
         if (request_host_is_allowed(foreign[i], &names))
             fail_msg("'%s' is another host", foreign[i]);
-    assert_true(request_host_is_allowed(NULL, &names));
+    assert_true(request_host_is_allowed(nullptr, &names));
 }
 
 static void test_this_host_knows_its_own_name(void **state)
@@ -74,13 +74,13 @@ static void test_only_pages_from_here_may_ask(void **state)
 {
     (void)state;
 
-    assert_true(request_is_same_origin(NULL, "localhost:9712"));
+    assert_true(request_is_same_origin(nullptr, "localhost:9712"));
     assert_true(request_is_same_origin("http://localhost:9712", "localhost:9712"));
     assert_true(request_is_same_origin("https://Localhost:9712", "localhost:9712"));
     assert_false(request_is_same_origin("http://localhost:80", "localhost:9712"));
     assert_false(request_is_same_origin("http://evil.example", "localhost:9712"));
     assert_false(request_is_same_origin("null", "localhost:9712"));
-    assert_false(request_is_same_origin("http://localhost:9712", NULL));
+    assert_false(request_is_same_origin("http://localhost:9712", nullptr));
 }
 
 static void test_a_collector_gets_the_format_that_it_prefers(void **state)
@@ -89,7 +89,7 @@ static void test_a_collector_gets_the_format_that_it_prefers(void **state)
         const char *accept;
         enum metrics_format format;
     } cases[] = {
-        {NULL, METRICS_PROMETHEUS},
+        {nullptr, METRICS_PROMETHEUS},
         {"", METRICS_PROMETHEUS},
         {"*/*", METRICS_PROMETHEUS},
         {"text/html,application/xhtml+xml,*/*;q=0.8", METRICS_PROMETHEUS},
@@ -169,5 +169,5 @@ int main(void)
         cmocka_unit_test(test_a_collector_gets_the_format_that_it_prefers),
         cmocka_unit_test(test_where_to_listen_is_an_address_and_perhaps_a_port),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

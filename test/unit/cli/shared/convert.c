@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-/* Bytes of msgpack, and the JSON that they mean; NULL: refused. */
+/* Bytes of msgpack, and the JSON that they mean; nullptr: refused. */
 struct convert_case {
     const char *bytes;
     size_t length;
@@ -52,32 +52,32 @@ static const struct convert_case cases[] = {
            "c\x02"),
      "{\"b\":1,\"a\":{\"c\":2}}"},
     /* a key that is no string */
-    {BYTES("\x81\x01\x02"), NULL},
+    {BYTES("\x81\x01\x02"), nullptr},
     /* a key used twice */
     {BYTES("\x82\xa1"
            "a\x01\xa1"
            "a\x02"),
-     NULL},
+     nullptr},
     /* a key with a NUL in it */
     {BYTES("\x81\xa2"
            "a\0\x01"),
-     NULL},
+     nullptr},
     /* a key that is not UTF-8 */
     {BYTES("\x81\xa1\xff\x01"), "{\"?\":1}"},
     {BYTES("\x81\xa0\xa0"), "{\"\":\"\"}"},
     /* the byte that msgpack does not use */
-    {BYTES("\x92\x01\xc1"), NULL},
+    {BYTES("\x92\x01\xc1"), nullptr},
     /* binary data, an extension, also further down */
-    {BYTES("\xc4\x01\x00"), NULL},
-    {BYTES("\xd4\x01\x00"), NULL},
-    {BYTES("\x91\xc4\x01\x00"), NULL},
+    {BYTES("\xc4\x01\x00"), nullptr},
+    {BYTES("\xd4\x01\x00"), nullptr},
+    {BYTES("\x91\xc4\x01\x00"), nullptr},
     {BYTES("\x81\xa1"
            "a\xd4\x01\x00"),
-     NULL},
+     nullptr},
     /* 16 arrays inside each other, and 17 */
     {BYTES("\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x90"),
      "[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]"},
-    {BYTES("\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x90"), NULL},
+    {BYTES("\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x90"), nullptr},
 };
 
 static void test_every_kind_of_value_becomes_its_json_or_is_refused(void **state)
@@ -85,11 +85,11 @@ static void test_every_kind_of_value_becomes_its_json_or_is_refused(void **state
     (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        json_t *json = NULL;
+        json_t *json = nullptr;
         size_t taken = 0;
         assert_int_equal(convert_value(cases[i].bytes, cases[i].length, &taken, &json),
-                         cases[i].json != NULL ? 1 : -1);
-        if (cases[i].json == NULL) {
+                         cases[i].json != nullptr ? 1 : -1);
+        if (cases[i].json == nullptr) {
             assert_null(json);
         } else {
             char *text = json_dumps(json, JSON_ENCODE_ANY | JSON_COMPACT);
@@ -104,12 +104,12 @@ static void test_every_kind_of_value_becomes_its_json_or_is_refused(void **state
 
 static void test_every_beginning_of_a_value_needs_more_bytes(void **state)
 {
-    json_t *json = NULL;
+    json_t *json = nullptr;
     size_t taken = 0;
     (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-        for (size_t length = 0; cases[i].json != NULL && length < cases[i].length; length++)
+        for (size_t length = 0; cases[i].json != nullptr && length < cases[i].length; length++)
             assert_int_equal(convert_value(cases[i].bytes, length, &taken, &json), 0);
     assert_null(json);
 }
@@ -124,7 +124,7 @@ static void test_what_a_header_announces_is_not_allocated(void **state)
 {
     static const char *const headers[] = {"\xdd\xff\xff\xff\xff\x01", "\xdf\xff\xff\xff\xff\xa0",
                                           "\xdb\xff\xff\xff\xff\x01"};
-    json_t *json = NULL;
+    json_t *json = nullptr;
     size_t taken = 0;
     (void)state;
 
@@ -142,5 +142,5 @@ int main(void)
         cmocka_unit_test(test_what_a_header_announces_is_not_allocated),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

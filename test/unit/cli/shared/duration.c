@@ -80,5 +80,5 @@ int main(void)
         cmocka_unit_test(test_a_duration_is_read_as_the_configuration_writes_it),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

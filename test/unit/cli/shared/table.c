@@ -14,7 +14,7 @@ static const char *const headings[] = {"VIP", "HOLDER", "WHY"};
 /* The table as text, to be freed. */
 static char *printed(const struct table *table, bool coloured)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
 
@@ -49,7 +49,7 @@ static void test_columns_are_as_wide_as_their_widest_cell(void **state)
 
 static void test_a_narrow_table_keeps_the_most_useful_columns_that_fit(void **state)
 {
-    static const char *const optional[] = {"WHY", "HOLDER", NULL};
+    static const char *const optional[] = {"WHY", "HOLDER", nullptr};
     static const struct {
         size_t room;
         const char *text;
@@ -191,5 +191,5 @@ int main(void)
         cmocka_unit_test(test_code_in_braces_stays_whole),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -686,5 +686,5 @@ int main(void)
         cmocka_unit_test(test_a_reload_keeps_what_is_known),
         cmocka_unit_test(test_a_node_that_is_admitted_forgets_whom_it_saw_while_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

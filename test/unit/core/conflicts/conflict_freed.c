@@ -235,5 +235,5 @@ int main(void)
         cmocka_unit_test(test_others_that_have_seen_it_make_nobody_name_it_again),
         cmocka_unit_test(test_what_a_program_takes_from_the_holder_is_not_claimed_elsewhere),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -96,5 +96,5 @@ int main(void)
         cmocka_unit_test(test_a_node_that_joins_learns_at_once_which_vips_are_taken),
         cmocka_unit_test(test_the_holder_announces_when_a_stray_copy_or_its_host_goes),
     };
-    return cmocka_run_group_tests_name("core_taken", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_taken", tests, nullptr, nullptr);
 }

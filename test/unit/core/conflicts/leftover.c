@@ -142,5 +142,5 @@ int main(void)
         cmocka_unit_test(test_a_rescheduled_container_does_not_wait_for_a_killed_holder),
         cmocka_unit_test(test_filtered_ports_hide_no_kernel_and_delay_no_failover),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

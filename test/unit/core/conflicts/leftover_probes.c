@@ -315,7 +315,7 @@ int main(void)
         cmocka_unit_test(test_with_a_second_path_the_probes_pause_until_a_neighbour_replies),
         cmocka_unit_test(test_only_the_second_and_third_announcements_may_be_omitted),
     };
-    const int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    const int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
     free(scene.core);
     return failed;
 }

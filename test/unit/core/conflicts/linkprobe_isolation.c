@@ -284,5 +284,5 @@ int main(void)
         cmocka_unit_test(test_the_last_node_announces_when_its_isolation_ends),
         cmocka_unit_test(test_a_new_node_meets_the_holder_before_its_isolation_ends),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -315,5 +315,5 @@ int main(void)
         cmocka_unit_test(test_a_word_outlives_a_reload_and_not_a_restart),
         cmocka_unit_test(test_the_end_of_a_miss_is_sent_at_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -158,5 +158,5 @@ int main(void)
         cmocka_unit_test(test_a_holder_reports_its_assignment_at_once_and_for_this_tenure_only),
         cmocka_unit_test(test_probes_wait_for_the_provider_and_hurry_for_a_drain),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -223,5 +223,5 @@ int main(void)
         cmocka_unit_test(test_a_holder_is_not_missed_while_the_keeper_stalls),
         cmocka_unit_test(test_a_sync_does_not_cover_a_later_probe),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

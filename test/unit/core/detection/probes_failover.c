@@ -97,5 +97,5 @@ int main(void)
         cmocka_unit_test(test_the_next_standby_replaces_one_whose_keeper_stays_frozen),
         cmocka_unit_test(test_the_only_standby_takes_over_as_soon_as_its_keeper_resumes),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

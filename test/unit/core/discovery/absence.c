@@ -340,5 +340,5 @@ int main(void)
         cmocka_unit_test(test_a_duplicate_gets_the_name_of_a_dead_node),
         cmocka_unit_test(test_the_link_is_tested_rarely_for_a_node_that_stays_off),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

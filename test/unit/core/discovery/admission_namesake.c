@@ -227,5 +227,5 @@ int main(void)
         TEST(a_refusal_by_a_host_that_should_lose_makes_no_node_yield),
         TEST(another_name_ends_the_refusal_and_outdates_those_under_way),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -250,5 +250,5 @@ int main(void)
         TEST(a_node_that_leaves_its_swarm_keeps_its_key),
         TEST(the_largest_beacon_fits_and_opens_with_an_accepted_key_only),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -67,5 +67,5 @@ int main(void)
         cmocka_unit_test(all_members_of_a_large_cluster_learn_it_at_once),
         cmocka_unit_test(a_member_that_missed_it_learns_it_in_the_first_round_after_a_cut),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -120,14 +120,14 @@ static const struct discovery_send *call_to(uint8_t host)
             return &calls.sends[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const struct discovery_send *expected_call_to(uint8_t host)
 {
     const struct discovery_send *call = call_to(host);
 
-    if (call == NULL) {
+    if (call == nullptr) {
         fail_msg("no call to host %u", host);
         abort(); /* not reached, but gcc does not know that */
     }
@@ -250,7 +250,7 @@ static void a_holder_calls_the_members_that_left_in_turn(void **unused)
         pass(2 * NS_PER_S);
         assert_int_equal(calls.send_count, 1 + 4);
         for (uint8_t host = 1; host <= 9; host++) {
-            called |= call_to(host) != NULL ? BIT(host) : 0;
+            called |= call_to(host) != nullptr ? BIT(host) : 0;
         }
     }
     assert_int_equal(called, BIT(10) - BIT(2));
@@ -425,5 +425,5 @@ int main(void)
         TEST(a_join_does_not_put_off_a_failover),
         TEST(a_join_while_a_vip_is_vacant_is_heard_before_a_claim),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

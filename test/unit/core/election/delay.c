@@ -86,7 +86,7 @@ static void report(uint8_t node, uint8_t check, bool passed)
     const struct event event = {.type = EVENT_CHECK, .check = {.check = check, .passed = passed}};
 
     cluster_observe(cluster);
-    cluster_deliver(cluster, node, event, NULL);
+    cluster_deliver(cluster, node, event, nullptr);
 }
 
 static void start_node(uint8_t node)
@@ -300,7 +300,8 @@ static void test_no_node_preempts_beside_a_promoter_but_it_fails_over(void **sta
     run(2 * UNCHECKED_S);
     assert_true(holds(B));
     assert_int_equal(published_delay().kind, DELAY_NONE);
-    cluster_deliver(cluster, B, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}}, NULL);
+    cluster_deliver(cluster, B, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}},
+                    nullptr);
     run(1);
     assert_true(holds(A));
 }
@@ -514,5 +515,5 @@ int main(void)
         TEST(test_another_vips_newer_failure_does_not_hold_back_a_failover),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

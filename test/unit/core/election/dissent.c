@@ -275,5 +275,5 @@ int main(void)
         cmocka_unit_test(a_rollout_by_drain_and_restart_ends_on_the_preferred_node),
         cmocka_unit_test(any_mixture_of_addresses_and_releases_has_one_holder),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

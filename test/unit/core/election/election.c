@@ -304,5 +304,5 @@ int main(void)
         cmocka_unit_test(test_a_node_of_another_mode_or_without_the_vip_is_no_candidate),
         cmocka_unit_test(test_equal_priorities_spread_and_a_death_moves_only_its_own),
     };
-    return cmocka_run_group_tests_name("core_election", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_election", tests, nullptr, nullptr);
 }

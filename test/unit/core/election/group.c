@@ -243,5 +243,5 @@ int main(void)
         cmocka_unit_test(test_a_reload_that_replaces_a_vip_leaves_the_other_served),
         cmocka_unit_test(test_a_group_is_on_one_node_after_whatever_happened),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

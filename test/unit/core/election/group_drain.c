@@ -80,5 +80,5 @@ int main(void)
         cmocka_unit_test(test_a_drain_of_any_vip_of_a_group_moves_the_group),
         cmocka_unit_test(test_a_drain_of_another_vip_leaves_the_group),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -137,5 +137,5 @@ int main(void)
         cmocka_unit_test(test_the_whole_group_is_held_if_a_check_fails_on_all_nodes),
         cmocka_unit_test(test_the_part_stays_if_the_standby_would_serve_no_more),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

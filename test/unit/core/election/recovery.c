@@ -24,7 +24,7 @@ static int begin(void **state)
 {
     struct site *site = calloc(1, sizeof *site);
 
-    if (site == NULL) {
+    if (site == nullptr) {
         return -1;
     }
     site->config = (struct cluster_config){
@@ -487,5 +487,5 @@ int main(void)
         TEST(test_a_node_counts_no_rounds_while_it_is_cut_off),
         TEST(test_a_try_after_a_cut_does_not_end_the_outage),
     };
-    return cmocka_run_group_tests_name("core_recovery", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_recovery", tests, nullptr, nullptr);
 }

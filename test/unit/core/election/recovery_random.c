@@ -295,7 +295,7 @@ static void run_history(struct site *site, uint64_t *random)
 static void run_seeds(void (*run)(struct site *site, uint64_t *random))
 {
     const char *wanted = getenv("VG_RUNS");
-    const uint64_t runs = wanted != NULL ? strtoull(wanted, NULL, 10) : RUNS;
+    const uint64_t runs = wanted != nullptr ? strtoull(wanted, nullptr, 10) : RUNS;
 
     for (uint64_t seed = 1; seed <= runs; seed++) {
         struct site site = {.config.seed = seed};
@@ -328,5 +328,5 @@ int main(void)
         cmocka_unit_test(test_the_first_round_moves_the_vip_at_most_once_per_node),
         cmocka_unit_test(test_clients_are_served_again_after_any_history),
     };
-    return cmocka_run_group_tests_name("core_recovery_random", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_recovery_random", tests, nullptr, nullptr);
 }

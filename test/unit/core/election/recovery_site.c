@@ -65,7 +65,7 @@ static void deliver(struct site *site, uint8_t node, struct event event)
 {
     event.type = EVENT_CHECK;
     cluster_observe(site->cluster);
-    cluster_deliver(site->cluster, node, event, NULL);
+    cluster_deliver(site->cluster, node, event, nullptr);
 }
 
 /* The core ignores the service's results on a standby. */

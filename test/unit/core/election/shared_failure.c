@@ -37,7 +37,7 @@ static struct cluster *start(struct cluster_config config)
     struct cluster *cluster = cluster_new(&config);
     for (uint8_t node = 0; node < NODES; node++) {
         cluster_start(cluster, node);
-        for (unsigned i = 0; i < 2 && config.configure != NULL; i++) {
+        for (unsigned i = 0; i < 2 && config.configure != nullptr; i++) {
             cluster_check(cluster, node, true);
         }
     }
@@ -183,7 +183,7 @@ static void report(struct cluster *cluster, uint8_t node, uint8_t check, const c
         struct event event = {.type = EVENT_CHECK,
                               .check = {.check = check, .passed = *results == '+'}};
         cluster_observe(cluster);
-        cluster_deliver(cluster, node, event, NULL);
+        cluster_deliver(cluster, node, event, nullptr);
         cluster_run(cluster, MOVE_NS);
     }
 }
@@ -239,7 +239,7 @@ static void test_a_falling_check_on_the_standby_does_not_delay_a_drain(void **un
     struct setup setup = {.is_pair = true};
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
-    cluster_deliver(cluster, A, (struct event){.type = EVENT_DRAIN, .drain.all = true}, NULL);
+    cluster_deliver(cluster, A, (struct event){.type = EVENT_DRAIN, .drain.all = true}, nullptr);
     cluster_run(cluster, MOVE_NS);
     expect(cluster, B, 1, MS(1));
 }
@@ -326,7 +326,7 @@ static void test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too(voi
         for (unsigned check = 0; check < CHECKS; check++) {
             cluster_deliver(cluster, A,
                             (struct event){.type = EVENT_CHECK, .check.check = (uint8_t)check},
-                            NULL);
+                            nullptr);
         }
         cluster_run(cluster, MOVE_NS);
         expect(cluster, B, 1, MS(1));
@@ -604,5 +604,5 @@ int main(void)
         cmocka_unit_test(test_a_node_preempts_once_the_others_have_its_voters),
         cmocka_unit_test(test_a_node_that_cannot_count_the_votes_does_not_block_a_drain),
     };
-    return cmocka_run_group_tests_name("core_needless", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_needless", tests, nullptr, nullptr);
 }

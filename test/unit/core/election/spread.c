@@ -529,7 +529,7 @@ static void test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed(
         config.node_count = 4;
         config.vip_count = (uint8_t)(7 + seed % 23);
         config.preempt_delay_ns = 60 * NS_PER_S;
-        config.configure = seed % 4 == 1 ? group_two_vips : NULL;
+        config.configure = seed % 4 == 1 ? group_two_vips : nullptr;
         struct cluster *cluster = start(&config);
         const uint8_t node = (uint8_t)__builtin_ctzll(cluster_holders(cluster, 0));
         const uint64_t had = vips_on(cluster, node);
@@ -654,5 +654,5 @@ int main(void)
         cmocka_unit_test(test_a_node_stays_due_while_the_first_claims_wait_for_votes),
         cmocka_unit_test(test_the_drain_of_a_taker_moves_each_vip_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

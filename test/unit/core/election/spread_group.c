@@ -60,5 +60,5 @@ int main(void)
         cmocka_unit_test(test_a_group_counts_as_one),
         cmocka_unit_test(test_a_group_that_two_nodes_take_at_once_has_one_holder_when_they_meet),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -386,5 +386,5 @@ int main(void)
         cmocka_unit_test(test_each_change_is_told_once_with_a_reason),
         cmocka_unit_test(test_a_check_that_a_reload_edits_attracts_no_vip_before_it_passes),
     };
-    return cmocka_run_group_tests_name("core_health", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_health", tests, nullptr, nullptr);
 }

@@ -223,5 +223,5 @@ int main(void)
         TEST(test_a_stalled_checker_fails_the_check_only_while_it_stalls),
         TEST(test_the_end_of_a_stall_clears_no_other_failure),
     };
-    return cmocka_run_group_tests_name("core_health_holder_only", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_health_holder_only", tests, nullptr, nullptr);
 }

@@ -96,7 +96,7 @@ static void test_a_part_of_a_list_says_something_from_its_first_to_its_last_key_
     manager_says(core, SWARM_REPORT_PART, before, 2);
     manager_says(core, SWARM_REPORT_PART, behind, 2);
     manager_says(core, SWARM_REPORT_PART, round_end, 2);
-    manager_says(core, SWARM_REPORT_PART, NULL, 0);
+    manager_says(core, SWARM_REPORT_PART, nullptr, 0);
     assert_int_equal(core->swarm.availability, DRAINED);
     manager_says(core, SWARM_REPORT_PART, around, 2);
     assert_int_equal(core->swarm.availability, AVAILABILITY_ACTIVE);
@@ -138,7 +138,7 @@ static void test_managers_that_stay_apart_for_a_minute_are_of_two_swarms(void **
     (void)unused;
     struct core *core = docker_core(1, true, 0);
     be_manager(core, 0);
-    manager_says(core, SWARM_REPORT_WHOLE, NULL, 0);
+    manager_says(core, SWARM_REPORT_WHOLE, nullptr, 0);
     core->members[1].record.swarm.index = 7; /* as the own one */
     tick(core, 1000);
     assert_int_equal(core->swarm.split[1], NODE_NONE);
@@ -175,7 +175,7 @@ static void test_who_is_paused_drained_and_active_again_is_told_why(void **unuse
     manager_says(core, SWARM_REPORT_WHOLE, drained, 1);
     assert_int_equal(swarm_reason(), REASON_SWARM_DRAINED);
     assert_int_not_equal(core->draft.flags & RECORD_DRAINED, 0);
-    manager_says(core, SWARM_REPORT_WHOLE, NULL, 0);
+    manager_says(core, SWARM_REPORT_WHOLE, nullptr, 0);
     assert_int_equal(swarm_reason(), REASON_SWARM_ACTIVE);
     manager_says(core, SWARM_REPORT_WHOLE, drained, 1);
     be_worker(core, 0);
@@ -306,5 +306,5 @@ int main(void)
         cmocka_unit_test(test_exceptions_take_the_room_that_is_left),
         cmocka_unit_test(test_what_the_swarm_says_stays_with_the_check_that_asks),
     };
-    return cmocka_run_group_tests_name("core_swarm", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_swarm", tests, nullptr, nullptr);
 }

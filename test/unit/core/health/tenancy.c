@@ -600,5 +600,5 @@ int main(void)
         cmocka_unit_test(test_a_stand_in_that_has_made_way_is_not_remembered),
         cmocka_unit_test(test_an_incumbent_on_a_node_without_the_role_keeps_no_address_vacant),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

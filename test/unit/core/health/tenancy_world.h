@@ -59,14 +59,14 @@ static inline void watch(void *arg, const struct cluster_news *news)
 static inline struct world *start(struct cluster_config config)
 {
     static struct world world;
-    if (world.cluster != NULL) {
+    if (world.cluster != nullptr) {
         cluster_free(world.cluster);
     }
     config.node_count = config.node_count != 0 ? config.node_count : NODES;
     config.vip_count = config.vip_count != 0 ? config.vip_count : 1;
     config.interval_ns = T_NS;
     config.preempt = config.fail_open = true;
-    config.configure = config.configure != NULL ? config.configure : configure;
+    config.configure = config.configure != nullptr ? config.configure : configure;
     config.watch = watch;
     config.arg = &world;
     for (uint8_t node = 0; node < config.node_count; node++) {

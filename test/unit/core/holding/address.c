@@ -350,5 +350,5 @@ int main(void)
             test_a_removal_that_fails_is_repeated_though_the_address_was_not_confirmed),
         cmocka_unit_test(test_a_deadline_that_passes_during_a_restore_starts_no_back_off),
     };
-    return cmocka_run_group_tests_name("core_address", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_address", tests, nullptr, nullptr);
 }

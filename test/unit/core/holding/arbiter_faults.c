@@ -459,5 +459,5 @@ int main(void)
         cmocka_unit_test(test_the_generator_is_siphash),
         cmocka_unit_test(test_the_fault_ends_when_the_host_that_answered_is_heard_as_the_holder),
     };
-    return cmocka_run_group_tests_name("core_faults", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_faults", tests, nullptr, nullptr);
 }

@@ -612,5 +612,5 @@ int main(void)
         cmocka_unit_test(test_a_back_off_ends_when_a_third_node_has_finished_its_release),
         cmocka_unit_test(test_a_successor_is_not_blamed_for_its_wait_for_another_claim),
     };
-    return cmocka_run_group_tests_name("core_handover", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_handover", tests, nullptr, nullptr);
 }

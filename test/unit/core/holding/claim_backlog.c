@@ -142,5 +142,5 @@ int main(void)
         cmocka_unit_test(test_a_busy_node_takes_nothing_back_from_a_successor),
         cmocka_unit_test(test_a_busy_node_keeps_waiting_for_another_claimant),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

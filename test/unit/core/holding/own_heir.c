@@ -317,5 +317,5 @@ int main(void)
         cmocka_unit_test(test_a_holder_keeps_the_vip_after_a_migration_has_ended),
         cmocka_unit_test(test_a_holder_keeps_the_vip_ten_minutes_after_keepalived_has_gone),
     };
-    return cmocka_run_group_tests_name("core_heir", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_heir", tests, nullptr, nullptr);
 }

@@ -104,5 +104,5 @@ int main(void)
         cmocka_unit_test(test_a_reload_that_removes_the_setting_ends_the_serving),
         cmocka_unit_test(test_a_service_that_needs_the_vip_ends_the_serving_at_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -309,5 +309,5 @@ int main(void)
         cmocka_unit_test(test_a_stale_record_is_no_change_of_holder),
         cmocka_unit_test(test_a_holder_follows_a_claim_for_a_group_that_has_two_holders),
     };
-    return cmocka_run_group_tests_name("core_rivals", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_rivals", tests, nullptr, nullptr);
 }

@@ -413,7 +413,7 @@ static unsigned count_leaving_rounds(struct core *core, struct record *peer)
     }
     for (; core->phase == PHASE_LEAVING; rounds++) {
         assert_true(sends_to(1));
-        if (peer != NULL) {
+        if (peer != nullptr) {
             peer->seq++;
             hear(core, 1, peer);
             assert_int_equal(core->phase, PHASE_LEAVING); /* not before its time */
@@ -447,7 +447,7 @@ static void test_who_stops_waits_for_its_successor_for_twelve_rounds_at_most(voi
 
     core = new_core(); /* nobody is there */
     hold(core);
-    assert_int_equal(count_leaving_rounds(core, NULL), 3);
+    assert_int_equal(count_leaving_rounds(core, nullptr), 3);
 }
 
 int main(void)
@@ -473,5 +473,5 @@ int main(void)
         cmocka_unit_test(test_a_claim_waits_for_a_hello_that_begins_anew),
         cmocka_unit_test(test_who_stops_says_no_hello_when_its_interface_comes_back),
     };
-    return cmocka_run_group_tests_name("core_start", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_start", tests, nullptr, nullptr);
 }

@@ -173,5 +173,5 @@ int main(void)
         cmocka_unit_test(test_a_node_that_has_held_does_not_wait_when_its_link_returns),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

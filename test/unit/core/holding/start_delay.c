@@ -43,7 +43,7 @@ static int end(void **state)
 {
     (void)state;
     free(core);
-    core = NULL;
+    core = nullptr;
     return 0;
 }
 
@@ -359,5 +359,5 @@ int main(void)
         TEST(test_a_reload_before_the_first_results_does_not_skip_the_delay),
         TEST(test_the_delay_begins_when_a_reload_removes_the_awaited_check),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -349,5 +349,5 @@ int main(void)
         cmocka_unit_test(test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes),
         cmocka_unit_test(test_a_link_that_flaps_does_not_prolong_the_wait),
     };
-    return cmocka_run_group_tests_name("core_rejoin", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_rejoin", tests, nullptr, nullptr);
 }

@@ -96,5 +96,5 @@ int main(void)
         cmocka_unit_test(test_neighbours_believe_a_holder_that_another_one_replaced_unheard),
         cmocka_unit_test(test_a_stalled_successor_reads_who_took_its_place),
     };
-    return cmocka_run_group_tests_name("core_stall", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_stall", tests, nullptr, nullptr);
 }

@@ -55,7 +55,7 @@ static int end(void **state)
 {
     (void)state;
     cluster_free(cluster);
-    cluster = NULL;
+    cluster = nullptr;
     return 0;
 }
 
@@ -76,7 +76,7 @@ static void fail_check(uint8_t node)
 /* Starts the other nodes, and then A. Half of A's delay is left afterwards. */
 static void start_preferred_last(void)
 {
-    if (cluster != NULL) {
+    if (cluster != nullptr) {
         cluster_free(cluster);
     }
     cluster = cluster_new(&config);
@@ -339,5 +339,5 @@ int main(void)
         TEST(test_a_group_returns_together_after_a_check_of_any_of_its_vips),
         TEST(test_spreading_gives_the_node_the_same_share_later),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

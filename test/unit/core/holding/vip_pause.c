@@ -286,5 +286,5 @@ int main(void)
         cmocka_unit_test(test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait),
         cmocka_unit_test(test_a_single_report_of_a_closed_port_ends_no_wait),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -18,7 +18,7 @@ static void test_a_drain_releases_to_the_best_standby_whatever_held_it_back(void
         struct cluster_config config = ranked(seed);
         config.vip_count = 2;
         config.fail_open = (seed & 2) != 0;
-        config.configure = (seed & 4) != 0 ? group_two_vips : NULL;
+        config.configure = (seed & 4) != 0 ? group_two_vips : nullptr;
         config.preempt_delay_ns = (seed & 8) != 0 ? NS_PER_M : 0;
         struct cluster *cluster = start_on_first(&config);
         cluster_mark(cluster);
@@ -121,5 +121,5 @@ int main(void)
         cmocka_unit_test(test_each_recovery_starts_the_delay_anew),
         cmocka_unit_test(test_only_never_holds_back_a_failover_by_weight),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

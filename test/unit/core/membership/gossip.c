@@ -389,5 +389,5 @@ int main(void)
         cmocka_unit_test(test_a_node_that_has_stopped_owes_no_heartbeat),
         cmocka_unit_test(test_a_node_for_which_a_relay_vouches_learns_that_it_is_heard),
     };
-    return cmocka_run_group_tests_name("core_gossip", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_gossip", tests, nullptr, nullptr);
 }

@@ -114,5 +114,5 @@ int main(void)
         cmocka_unit_test(two_halves_joined_by_one_node_agree_and_stay_so),
         cmocka_unit_test(the_only_relay_to_the_holder_is_found_in_a_full_cluster),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

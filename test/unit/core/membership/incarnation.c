@@ -645,5 +645,5 @@ int main(void)
         cmocka_unit_test(test_an_answer_from_the_future_is_none),
         cmocka_unit_test(test_an_answer_to_a_question_of_before_the_death_measures_nothing),
     };
-    return cmocka_run_group_tests_name("core_membership", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_membership", tests, nullptr, nullptr);
 }

@@ -301,5 +301,5 @@ int main(void)
         cmocka_unit_test(test_a_claimant_gives_up_after_a_lease_of_split_votes),
         cmocka_unit_test(test_a_holder_without_fresh_votes_does_not_release_to_a_preferred_node),
     };
-    return cmocka_run_group_tests_name("core_asking", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_asking", tests, nullptr, nullptr);
 }

@@ -43,7 +43,7 @@ void meet(struct core *core)
 }
 
 /* A node asks, in the datagram that brings a record of its own, as claimants do; what it is told,
- * or NULL. */
+ * or nullptr. */
 const struct vote *asked(struct core *core, const struct record *record)
 {
     uint8_t node = (uint8_t)(record->node - 1000U);
@@ -51,7 +51,7 @@ const struct vote *asked(struct core *core, const struct record *record)
     deliver(core);
     const struct grant *grant = &actions.out[node].grant;
     if (!sends_to(node) || grant->vote_count == 0) {
-        return NULL;
+        return nullptr;
     }
     assert_int_equal(grant->incarnation, record->incarnation);
     assert_int_equal(grant->seq, record->seq);

@@ -17,7 +17,7 @@ struct core *voting_core(void);
 struct record quorum_record(uint8_t node, uint64_t seq, enum vip_state state);
 /* Everybody is there, and idle. */
 void meet(struct core *core);
-/* A node asks, with a record of its own; what it is told, or NULL. */
+/* A node asks, with a record of its own; what it is told, or nullptr. */
 const struct vote *asked(struct core *core, const struct record *record);
 void assert_answer(const struct vote *vote, enum vote_answer answer);
 /* A voter that was told of a record says this, a microsecond later. */

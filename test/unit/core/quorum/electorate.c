@@ -537,5 +537,5 @@ int main(void)
         cmocka_unit_test(test_without_a_vip_in_mode_quorum_nodes_come_together),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

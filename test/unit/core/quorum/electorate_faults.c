@@ -33,7 +33,7 @@ static uint64_t draw(uint64_t below)
 static unsigned long env_number(const char *name, unsigned long otherwise)
 {
     const char *text = getenv(name);
-    return text == NULL ? otherwise : strtoul(text, NULL, 10);
+    return text == nullptr ? otherwise : strtoul(text, nullptr, 10);
 }
 
 struct rollout {
@@ -64,7 +64,7 @@ static struct rollout new_rollout(uint64_t seed)
     for (uint8_t node = 0; node < NODES; node++) {
         config.priority[node] = (uint8_t)(200 - 10 * node);
     }
-    config.trace = getenv("VG_SEED") != NULL ? stdout : NULL;
+    config.trace = getenv("VG_SEED") != nullptr ? stdout : nullptr;
     struct rollout rollout = {.cluster = cluster_new(&config)};
     rollout.target = (uint8_t)(3 + draw(2));
     for (uint8_t node = 0; node < rollout.target; node++) {
@@ -97,7 +97,7 @@ static void take_to(struct rollout *rollout, uint8_t node)
         cluster_known(rollout->cluster, node) != rollout->target &&
         cluster_change_voters(rollout->cluster, node, rollout->target)) {
         rollout->changes++;
-        if (getenv("VG_SEED") != NULL) {
+        if (getenv("VG_SEED") != nullptr) {
             print_message("[%9.3f] %c has %u nodes\n", (double)cluster_now(rollout->cluster) / 1e6,
                           'A' + node, rollout->target);
         }
@@ -206,7 +206,7 @@ static void test_two_never_hold_while_the_voters_change(void **unused)
 {
     (void)unused;
     unsigned long first = env_number("VG_SEED", 1);
-    unsigned long runs = getenv("VG_SEED") != NULL ? 1 : env_number("VG_RUNS", 30);
+    unsigned long runs = getenv("VG_SEED") != nullptr ? 1 : env_number("VG_RUNS", 30);
     unsigned long changes = 0;
     for (unsigned long seed = first; seed < first + runs; seed++) {
         struct rollout rollout = new_rollout(seed);
@@ -234,5 +234,5 @@ int main(void)
         cmocka_unit_test(test_two_never_hold_while_the_voters_change),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

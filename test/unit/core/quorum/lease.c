@@ -602,5 +602,5 @@ int main(void)
         cmocka_unit_test(test_a_majority_counts_in_the_step_that_brings_it),
         cmocka_unit_test(test_a_claimants_clock_is_the_faster_and_a_voters_the_slower_one),
     };
-    return cmocka_run_group_tests_name("core_lease", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_lease", tests, nullptr, nullptr);
 }

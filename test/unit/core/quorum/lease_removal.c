@@ -127,5 +127,5 @@ int main(void)
         cmocka_unit_test(test_what_another_program_removes_late_in_a_lease_is_claimed_anew),
         cmocka_unit_test(test_a_lifetime_that_could_not_be_renewed_was_the_majoritys_loss),
     };
-    return cmocka_run_group_tests_name("core_removal", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_removal", tests, nullptr, nullptr);
 }

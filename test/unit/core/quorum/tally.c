@@ -261,5 +261,5 @@ int main(void)
         cmocka_unit_test(test_a_grant_names_the_former_set_for_whom_has_the_former_file),
         cmocka_unit_test(test_a_release_that_waits_for_votes_follows_them_at_once),
     };
-    return cmocka_run_group_tests_name("core_votes", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_votes", tests, nullptr, nullptr);
 }

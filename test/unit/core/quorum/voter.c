@@ -142,5 +142,5 @@ int main(void)
         cmocka_unit_test(test_who_is_releasing_keeps_the_vote),
         cmocka_unit_test(test_another_incarnation_frees_no_vote),
     };
-    return cmocka_run_group_tests_name("core_promise", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("core_promise", tests, nullptr, nullptr);
 }

@@ -97,13 +97,14 @@ static void test_a_program_that_hangs_is_killed_with_its_children(void **state)
 
         (void)snprintf(stat_path, sizeof(stat_path), "/proc/%d/stat", pid);
         file = fopen(stat_path, "re");
-        if (file == NULL || fgets(text, sizeof(text), file) == NULL || strstr(text, ") Z ") != NULL)
+        if (file == nullptr || fgets(text, sizeof(text), file) == nullptr ||
+            strstr(text, ") Z ") != nullptr)
             pid = -1;
-        if (file != NULL)
+        if (file != nullptr)
             (void)fclose(file);
         if (pid < 0)
             break;
-        (void)poll(NULL, 0, 10);
+        (void)poll(nullptr, 0, 10);
     }
     assert_true(pid < 0 || kill(pid, 0) != 0);
     finish(run);
@@ -184,7 +185,7 @@ static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void 
     setup->conf.checks[0].interval_ns = 60000 * NS_PER_MS;
     start(run);
     while (size_of(path) == 0)
-        (void)poll(NULL, 0, 10);
+        (void)poll(nullptr, 0, 10);
     add_shell(run, "echo new");
     setup->conf.checks[2] = setup->conf.checks[0];
     setup->conf.checks[0] = setup->conf.checks[1];
@@ -241,5 +242,5 @@ int main(void)
         cmocka_unit_test(test_results_of_another_shape_are_not_valid),
     };
 
-    return cmocka_run_group_tests_name("checker", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("checker", tests, nullptr, nullptr);
 }

@@ -129,7 +129,7 @@ struct ipc_result next_result(const struct run *run)
 
 unsigned check_of(const struct ipc_result *result)
 {
-    return (unsigned)strtoul(result->check + 1, NULL, 10) - 1; /* "c1" is the first */
+    return (unsigned)strtoul(result->check + 1, nullptr, 10) - 1; /* "c1" is the first */
 }
 
 void finish(struct run *run)

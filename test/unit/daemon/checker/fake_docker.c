@@ -28,18 +28,19 @@ void fake_docker_init(struct fake_docker *docker)
 static void answer(int fd, const struct fake_answer *answer)
 {
     (void)dprintf(fd, "HTTP/1.1 %d It\r\nContent-Length: %zu\r\n%s%s\r\n%s", answer->status,
-                  strlen(answer->body), answer->header != NULL ? answer->header : "",
-                  answer->header != NULL ? "\r\n" : "", answer->body);
+                  strlen(answer->body), answer->header != nullptr ? answer->header : "",
+                  answer->header != nullptr ? "\r\n" : "", answer->body);
 }
 
-/* "/info HTTP/1.1..." of "GET /v1.41/info HTTP/1.1..."; NULL: it has no version, and needs one. */
+/* "/info HTTP/1.1..." of "GET /v1.41/info HTTP/1.1..."; nullptr: it has no version, and needs one.
+ */
 static const char *find_path(const char *question)
 {
     static const char version[] = "GET /v" FAKE_DOCKER_VERSION;
 
     if (strncmp(question, version, sizeof(version) - 1) == 0)
         return question + sizeof(version) - 1;
-    return strncmp(question, "GET /_ping ", strlen("GET /_ping ")) == 0 ? question + 4 : NULL;
+    return strncmp(question, "GET /_ping ", strlen("GET /_ping ")) == 0 ? question + 4 : nullptr;
 }
 
 /* One question; a connection that stays without an answer stays open. */
@@ -56,12 +57,12 @@ static void take(struct fake_docker *docker, int fd)
     }
     question[length] = '\0';
     path = find_path(question);
-    if (path == NULL) {
+    if (path == nullptr) {
         answer(fd, &(struct fake_answer){.status = 404, .body = "page not found"});
         (void)close(fd);
         return;
     }
-    for (unsigned i = 0; i < FAKE_DOCKER_PATHS && docker->answers[i].path != NULL; i++) {
+    for (unsigned i = 0; i < FAKE_DOCKER_PATHS && docker->answers[i].path != nullptr; i++) {
         const struct fake_answer *one = &docker->answers[i];
 
         (void)snprintf(line, sizeof(line), "%s HTTP", one->path);
@@ -96,7 +97,7 @@ void fake_docker_serve(struct fake_docker *docker)
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     (void)signal(SIGPIPE, SIG_IGN);
     for (;;)
-        take(docker, accept(docker->listener, NULL, NULL));
+        take(docker, accept(docker->listener, nullptr, nullptr));
 }
 
 void fake_docker_hang(struct fake_docker *docker, int queue)
@@ -108,7 +109,7 @@ void fake_docker_stop(struct fake_docker *docker)
 {
     if (docker->pid > 0) {
         (void)kill(docker->pid, SIGKILL);
-        assert_int_equal(waitpid(docker->pid, NULL, 0), docker->pid);
+        assert_int_equal(waitpid(docker->pid, nullptr, 0), docker->pid);
         docker->pid = 0;
     }
     if (docker->listener >= 0)

@@ -13,9 +13,9 @@
 #define FAKE_DOCKER_VERSION "1.43" /* of its API */
 
 struct fake_answer {
-    const char *path; /* NULL: no more */
+    const char *path; /* nullptr: no more */
     int status;
-    const char *header; /* a line without its end, or NULL */
+    const char *header; /* a line without its end, or nullptr */
     const char *body;
     unsigned times; /* so often; 0: always */
 };

@@ -100,5 +100,5 @@ int main(void)
         cmocka_unit_test(test_what_the_engine_is_there_for_is_possible),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

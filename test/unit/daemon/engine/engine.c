@@ -288,5 +288,5 @@ int main(void)
         cmocka_unit_test(test_the_status_is_there_before_its_own_address_is),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -28,7 +28,7 @@ static void name_an_interface(void)
 {
     char name[IF_NAMESIZE];
 
-    if (if_indextoname(if_nametoindex("lo"), name) == NULL || strcmp(name, "lo") != 0)
+    if (if_indextoname(if_nametoindex("lo"), name) == nullptr || strcmp(name, "lo") != 0)
         confine_refused();
 }
 
@@ -40,7 +40,7 @@ static void open_a_packet_socket(void)
 
 static void end_the_engine(void)
 {
-    (void)pidfd_send_signal(STDERR_FILENO, SIGKILL, NULL, 0); /* no pidfd: refused */
+    (void)pidfd_send_signal(STDERR_FILENO, SIGKILL, nullptr, 0); /* no pidfd: refused */
 }
 
 static void test_nothing_that_harms_the_host_is_possible(void **state)
@@ -69,5 +69,5 @@ int main(void)
         cmocka_unit_test(test_what_the_keeper_is_there_for_is_possible),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

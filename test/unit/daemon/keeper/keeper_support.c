@@ -26,7 +26,7 @@
 
 static struct conf_address address_of(const char *text)
 {
-    struct conf_address address = {.family = strchr(text, ':') != NULL ? AF_INET6 : AF_INET};
+    struct conf_address address = {.family = strchr(text, ':') != nullptr ? AF_INET6 : AF_INET};
 
     address.prefix = address.family == AF_INET ? 32 : 128;
     assert_int_equal(inet_pton(address.family, text, address.bytes), 1);
@@ -55,7 +55,7 @@ static void add_vip(struct conf *conf, const char *name, const char *const *addr
     (void)snprintf(vip->name, sizeof(vip->name), "%s", name);
     vip->kernel_lease_s = 2;
     vip->address_first = conf->address_count;
-    for (; addresses[vip->address_count] != NULL; vip->address_count++)
+    for (; addresses[vip->address_count] != nullptr; vip->address_count++)
         conf->addresses[conf->address_count++] = address_of(addresses[vip->address_count]);
 }
 
@@ -70,14 +70,14 @@ void forget_told(const struct fixture *fixture)
 
 int setup(void **state)
 {
-    static const char *const one[] = {"10.9.0.1", "10.9.0.2", "fd09::1", NULL};
-    static const char *const two[] = {"10.9.0.3", NULL};
+    static const char *const one[] = {"10.9.0.1", "10.9.0.2", "fd09::1", nullptr};
+    static const char *const two[] = {"10.9.0.3", nullptr};
     struct fixture *fixture = calloc(1, sizeof(*fixture));
     struct keeper *keeper = calloc(1, sizeof(*keeper));
     int ends[2];
 
-    *state = NULL;
-    if (fixture == NULL || keeper == NULL)
+    *state = nullptr;
+    if (fixture == nullptr || keeper == nullptr)
         return -1;
     if (!enter_namespace() || netlink_open(&keeper->netlink, NETLINK_ROUTE) < 0 ||
         netlink_open(&fixture->other, NETLINK_ROUTE) < 0 ||
@@ -109,7 +109,7 @@ int teardown(void **state)
 {
     struct fixture *fixture = *state;
 
-    if (fixture == NULL)
+    if (fixture == nullptr)
         return 0;
     netlink_close(&fixture->keeper->netlink);
     netlink_close(&fixture->other);
@@ -123,7 +123,7 @@ int teardown(void **state)
 
 struct fixture *fixture_of(void **state)
 {
-    if (*state == NULL)
+    if (*state == nullptr)
         SKIP_BECAUSE("no network namespace can be made");
     if (system("command -v ip >/dev/null") != 0)
         SKIP_BECAUSE("iproute2 is not installed");
@@ -171,7 +171,7 @@ unsigned in_kernel(struct fixture *fixture, struct kernel_address *ret_last)
     assert_int_equal(rtnetlink_dump_addresses(&fixture->other, AF_UNSPEC,
                                               NETLINK_VISITOR(count_address, &count)),
                      0);
-    if (ret_last != NULL)
+    if (ret_last != nullptr)
         *ret_last = count.last;
     return count.found;
 }

@@ -148,5 +148,5 @@ int main(void)
         TEST(test_a_pipe_or_a_missing_directory_does_not_block),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -66,5 +66,5 @@ int main(void)
         cmocka_unit_test(test_sockets_do_not_matter_to_a_daemon_that_cannot_choose_groups),
     };
 
-    return cmocka_run_group_tests_name("parent_children", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("parent_children", tests, nullptr, nullptr);
 }

@@ -21,14 +21,14 @@ static int parse(const char *const words[], struct options *ret, char *error, si
     char *argv[WORDS_MAX + 2] = {(char[]){"vipgossipd"}};
     int argc = 1;
 
-    for (int i = 0; i < WORDS_MAX && words[i] != NULL; i++)
+    for (int i = 0; i < WORDS_MAX && words[i] != nullptr; i++)
         argv[argc++] = (char *)words[i]; /* getopt changes none of them */
     return options_parse(argc, argv, ret, error, size);
 }
 
 static void assert_text(const char *text, const char *expected)
 {
-    if (expected == NULL)
+    if (expected == nullptr)
         assert_null(text);
     else
         assert_string_equal(text, expected);
@@ -37,7 +37,7 @@ static void assert_text(const char *text, const char *expected)
 static void test_every_option_does_what_the_help_says(void **state)
 {
     static const struct options_case cases[] = {
-        {{NULL}, {.action = OPTIONS_RUN}},
+        {{nullptr}, {.action = OPTIONS_RUN}},
         {{"-c", "a.conf"}, {.file = "a.conf"}},
         {{"-ca.conf", "-v"}, {.file = "a.conf", .verbose = true}},
         {{"--config", "a.conf", "--verbose"}, {.file = "a.conf", .verbose = true}},
@@ -94,7 +94,7 @@ static void test_wrong_options_are_refused_by_name(void **state)
         char error[256] = "";
 
         assert_int_equal(parse(cases[i].words, &found, error, sizeof(error)), -1);
-        if (strstr(error, cases[i].error) == NULL)
+        if (strstr(error, cases[i].error) == nullptr)
             fail_msg("\"%s\" instead of \"%s\"", error, cases[i].error);
         assert_string_equal(found.node, "untouched");
     }
@@ -119,5 +119,5 @@ int main(void)
         cmocka_unit_test(test_the_help_names_every_option),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

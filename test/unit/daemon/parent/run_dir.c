@@ -29,10 +29,10 @@ static int setup(void **state)
 {
     struct fixture *fixture = calloc(1, sizeof(*fixture));
 
-    if (fixture == NULL)
+    if (fixture == nullptr)
         return -1;
     (void)snprintf(fixture->directory, sizeof(fixture->directory), "/tmp/keeper-XXXXXX");
-    if (mkdtemp(fixture->directory) == NULL)
+    if (mkdtemp(fixture->directory) == nullptr)
         return -1;
     (void)snprintf(fixture->path, sizeof(fixture->path), "%s/run/file", fixture->directory);
     *state = fixture;
@@ -88,7 +88,7 @@ static void test_a_second_daemon_is_refused_and_harms_nothing(void **state)
 
     assert_true(first >= 0);
     assert_int_equal(control_socket_open(fixture->path), -1);
-    client = accept(first, NULL, NULL); /* it knocked, and was heard */
+    client = accept(first, nullptr, nullptr); /* it knocked, and was heard */
     assert_true(client >= 0);
     (void)close(client);
     assert_int_equal(access(fixture->path, F_OK), 0);
@@ -228,10 +228,10 @@ static void test_what_is_wrong_with_a_file_comes_back_with_its_line(void **state
 
     assert_non_null(conf);
     make_file(fixture, "cluster = \"swarm\"\ncolour = \"blue\"\n");
-    assert_int_equal(reader_read(fixture->path, NULL, conf, &error), -1);
+    assert_int_equal(reader_read(fixture->path, nullptr, conf, &error), -1);
     (void)snprintf(expected, sizeof(expected), "%s:2: ", fixture->path);
     assert_memory_equal(error.text, expected, strlen(expected));
-    assert_int_equal(reader_read(fixture->directory, NULL, conf, &error), -1);
+    assert_int_equal(reader_read(fixture->directory, nullptr, conf, &error), -1);
     assert_non_null(strstr(error.text, fixture->directory));
     assert_string_equal(conf->cluster, "");
     free(conf);
@@ -252,5 +252,5 @@ int main(void)
         WITH_DIRECTORY(test_what_is_wrong_with_a_file_comes_back_with_its_line),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -63,7 +63,7 @@ static void test_what_the_note_of_this_boot_says_is_enough(void **state)
     assert_int_equal(abstain_duration_ms(&former, "b", 5000), 800);
     assert_int_equal(abstain_duration_ms(&former, "b", 3000), 2000); /* a run before that */
     assert_int_equal(abstain_duration_ms(&former, "another", 5000), 10000);
-    assert_int_equal(abstain_duration_ms(NULL, "b", 5000), 10000);
+    assert_int_equal(abstain_duration_ms(nullptr, "b", 5000), 10000);
 }
 
 static void test_a_lease_that_was_lowered_is_not_forgotten(void **state)
@@ -157,5 +157,5 @@ int main(void)
                                         tear_down),
         cmocka_unit_test(test_without_a_place_for_the_note_the_next_run_abstains),
     };
-    return cmocka_run_group_tests_name("parent_abstain", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("parent_abstain", tests, nullptr, nullptr);
 }

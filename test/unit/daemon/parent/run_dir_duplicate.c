@@ -79,7 +79,7 @@ static void test_a_person_who_comes_after_minutes_does_not_wait(void **state)
     assert_int_equal(duplicate_pause_ns(&note, 1001000), 40 * NS_PER_S);
     assert_int_equal(duplicate_pause_ns(&note, 1121000), 0);
     assert_int_equal(duplicate_pause_ns(&note, 5000), 0); /* of another boot */
-    assert_int_equal(duplicate_pause_ns(NULL, 5000), 0);
+    assert_int_equal(duplicate_pause_ns(nullptr, 5000), 0);
 }
 
 static void test_a_damaged_note_is_none(void **state)
@@ -113,5 +113,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_a_damaged_note_is_none, set_up, tear_down),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

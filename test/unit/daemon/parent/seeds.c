@@ -38,7 +38,7 @@ static bool is_true_in_a_child(bool confined, bool (*deed)(void))
 
 static bool has_walls(void)
 {
-    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && sandbox_forbid_files(NULL) == 0 &&
+    return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && sandbox_forbid_files(nullptr) == 0 &&
            sandbox_refuse_io_uring() == 0;
 }
 
@@ -46,16 +46,16 @@ static bool resolve(void)
 {
     struct addrinfo *list;
 
-    return getaddrinfo("localhost", NULL, NULL, &list) == 0;
+    return getaddrinfo("localhost", nullptr, nullptr, &list) == 0;
 }
 
 /* As libvirt's module does with its directory of leases. */
 static bool list_a_readable_directory(void)
 {
     DIR *directory = opendir("/usr/lib");
-    const bool is_listed = directory != NULL && readdir(directory) != NULL;
+    const bool is_listed = directory != nullptr && readdir(directory) != nullptr;
 
-    return directory != NULL && closedir(directory) == 0 && is_listed;
+    return directory != nullptr && closedir(directory) == 0 && is_listed;
 }
 
 static bool read_another_file(void)
@@ -70,7 +70,7 @@ static bool write_a_file(void)
 
 static bool run_a_program(void)
 {
-    return execl("/nonexistent", "x", (char *)NULL) < 0 && errno == ENOENT;
+    return execl("/nonexistent", "x", (char *)nullptr) < 0 && errno == ENOENT;
 }
 
 static bool signal_the_parent(void)
@@ -100,5 +100,5 @@ int main(void)
         cmocka_unit_test(test_it_resolves_and_can_do_nothing_else),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -84,7 +84,7 @@ static void assert_kept(const struct place *place, bool node, uint32_t vips)
     assert_int_equal(drained_open(&drain, &place->conf), 0);
     assert_int_equal(drain.node, node);
     assert_int_equal(drain.vips, vips);
-    assert_in_range(drain.since_ms / 1000, time(NULL) - 60, time(NULL) + 1);
+    assert_in_range(drain.since_ms / 1000, time(nullptr) - 60, time(nullptr) + 1);
     (void)close(drain.directory);
 }
 
@@ -219,5 +219,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_the_longest_text_there_is_fits, set_up, tear_down),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -108,7 +108,7 @@ static int hear(const struct run *run)
     struct ipc_event event = {0};
 
     return recv(run->fd, &event, sizeof event, 0) <= 0 ? -1
-                                                       : (int)strtol(event.bytes + 4, NULL, 10);
+                                                       : (int)strtol(event.bytes + 4, nullptr, 10);
 }
 
 static void write_run(const struct place *place, unsigned first, unsigned last)
@@ -323,5 +323,5 @@ int main(void)
                                         set_up, tear_down),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -119,5 +119,5 @@ int main(void)
         cmocka_unit_test_setup(test_a_crash_is_reported_once_and_apart_from_the_reasons, set_up),
     };
 
-    return cmocka_run_group_tests_name("webhook_bulletin", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("webhook_bulletin", tests, nullptr, nullptr);
 }

@@ -110,7 +110,7 @@ static void step_node(unsigned self)
         return;
     (void)snprintf(world.chat + used, sizeof world.chat - used, "%s: %s\n", bulletin.node,
                    bulletin.text);
-    if (strstr(bulletin.text, "VIP web") != NULL)
+    if (strstr(bulletin.text, "VIP web") != nullptr)
         world.last_about_web = bulletin;
     news_confirm(&node->news);
 }
@@ -587,16 +587,16 @@ static void try_history(uint32_t seed)
     const struct bulletin *last = &world.last_about_web;
     uint32_t random = seed;
 
-    (void)set_up(NULL);
+    (void)set_up(nullptr);
     world.last_about_web = (struct bulletin){.first.holder = "n1"};
     for (unsigned count = 1 + draw(&random, 12); count > 0; count--)
         change_at_random(&random);
     pass_ms(200000);
     const bool is_down = world.web.condition == CONDITION_DOWN;
 
-    if ((strstr(last->text, " down") != NULL) != is_down ||
+    if ((strstr(last->text, " down") != nullptr) != is_down ||
         (!is_down && strcmp(last->first.holder, world.web.holder) != 0) ||
-        (strstr(last->text, "unprotected") != NULL && world.web.condition == CONDITION_FINE))
+        (strstr(last->text, "unprotected") != nullptr && world.web.condition == CONDITION_FINE))
         fail_msg("seed %u: condition %d on %s after\n%s", seed, world.web.condition,
                  world.web.holder, world.chat);
 }
@@ -649,5 +649,5 @@ int main(void)
         cmocka_unit_test_setup(test_the_last_message_is_true_after_any_history, set_up),
     };
 
-    return cmocka_run_group_tests_name("webhook_news", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("webhook_news", tests, nullptr, nullptr);
 }

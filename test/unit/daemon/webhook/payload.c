@@ -54,7 +54,7 @@ static void test_each_service_gets_text_that_stays_text(void **state)
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         const struct payload payload = payload_make(cases[i].url, &conf, &outage);
 
-        if (strstr(payload.body, cases[i].part) == NULL)
+        if (strstr(payload.body, cases[i].part) == nullptr)
             fail_msg("%s gets %s", cases[i].url, payload.body);
         free(payload.body);
     }
@@ -78,5 +78,5 @@ int main(void)
         cmocka_unit_test(test_a_chat_is_told_from_a_program_by_its_url),
     };
 
-    return cmocka_run_group_tests_name("webhook_payload", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("webhook_payload", tests, nullptr, nullptr);
 }

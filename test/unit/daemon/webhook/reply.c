@@ -54,5 +54,5 @@ int main(void)
         cmocka_unit_test(test_a_reply_does_not_repeat_the_url),
     };
 
-    return cmocka_run_group_tests_name("webhook_reply", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("webhook_reply", tests, nullptr, nullptr);
 }

@@ -96,5 +96,5 @@ int main(void)
         cmocka_unit_test_setup(test_a_full_spool_keeps_the_first_and_the_newest, set_up),
     };
 
-    return cmocka_run_group_tests_name("webhook_spool", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("webhook_spool", tests, nullptr, nullptr);
 }

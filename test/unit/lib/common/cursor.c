@@ -196,5 +196,5 @@ int main(void)
         cmocka_unit_test(test_forms_outside_the_protocol_are_read_only_by_cursor_next),
         cmocka_unit_test(test_random_bytes_are_never_read_beyond_their_end),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -32,5 +32,5 @@ int main(void)
         cmocka_unit_test(test_an_id_is_the_beginning_of_the_hash_of_the_name),
         cmocka_unit_test(test_two_names_may_have_one_id),
     };
-    return cmocka_run_group_tests_name("name", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("name", tests, nullptr, nullptr);
 }

@@ -103,5 +103,5 @@ int main(void)
         cmocka_unit_test(test_leading_ignores_what_surrounds_the_number),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -192,7 +192,7 @@ static void test_bytes_that_are_no_text_are_refused(void **state)
         struct conf conf;
         struct conf_error error;
         file_write(FILE_NAME, files[i].bytes, files[i].length);
-        assert_int_equal(conf_read_file(FILE_NAME, NULL, &conf, &error), -1);
+        assert_int_equal(conf_read_file(FILE_NAME, nullptr, &conf, &error), -1);
         assert_string_equal(error.text, files[i].message);
     }
 }
@@ -405,7 +405,7 @@ static void test_a_long_path_does_not_hide_what_is_wrong(void **state)
     struct conf_error error;
     for (size_t i = 0; i + 2 < sizeof(path); i += 2)
         memcpy(path + i, "./", 3);
-    assert_int_equal(conf_read_file(path, NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_file(path, nullptr, &conf, &error), -1);
     assert_non_null(strstr(error.text, ": is a directory, not a file"));
 }
 
@@ -414,18 +414,18 @@ static void test_what_is_no_file_is_refused(void **state)
     (void)state;
     struct conf conf;
     struct conf_error error;
-    assert_int_equal(conf_read_file("/tmp", NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_file("/tmp", nullptr, &conf, &error), -1);
     assert_string_equal(error.text, "/tmp: is a directory, not a file");
-    assert_int_equal(conf_read_file("/dev/null", NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_file("/dev/null", nullptr, &conf, &error), -1);
     assert_string_equal(error.text, "/dev/null: not a regular file");
-    assert_int_equal(conf_read_file("nothing", NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_file("nothing", nullptr, &conf, &error), -1);
     assert_string_equal(error.text, "nothing: cannot be opened: No such file or directory");
     if (access(CONF_FILE_DEFAULT, F_OK) != 0) { /* a container whose variables are misspelt */
-        assert_int_equal(conf_read_file(CONF_FILE_DEFAULT, NULL, &conf, &error), -1);
+        assert_int_equal(conf_read_file(CONF_FILE_DEFAULT, nullptr, &conf, &error), -1);
         assert_non_null(strstr(error.text, "or set VIPGOSSIP_VIRTUAL_IPS"));
     }
     assert_int_equal(mkfifo("fifo", 0600), 0);
-    assert_int_equal(conf_read_file("fifo", NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_file("fifo", nullptr, &conf, &error), -1);
     assert_string_equal(error.text, "fifo: the file is empty"); /* nobody writes into it */
     assert_int_equal(unlink("fifo"), 0);
 }
@@ -439,9 +439,9 @@ static void test_a_file_of_more_than_a_mebibyte_is_refused(void **state)
     memset(text, ' ', sizeof(text));
     memcpy(text, GOOD, strlen(GOOD));
     file_write(FILE_NAME, text, sizeof(text) - 1);
-    assert_int_equal(conf_read_file(FILE_NAME, NULL, &conf, &error), 0);
+    assert_int_equal(conf_read_file(FILE_NAME, nullptr, &conf, &error), 0);
     file_write(FILE_NAME, text, sizeof(text));
-    assert_int_equal(conf_read_file(FILE_NAME, NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_file(FILE_NAME, nullptr, &conf, &error), -1);
     assert_string_equal(error.text, "f.conf: too large; the limit is 1048576 bytes");
 }
 
@@ -453,7 +453,7 @@ static void test_a_refused_file_leaves_the_result_untouched(void **state)
     memset(&conf, 0x5a, sizeof(conf));
     memset(&before, 0x5a, sizeof(before));
     file_write(FILE_NAME, GOOD "port = 0\n", strlen(GOOD "port = 0\n"));
-    assert_int_equal(conf_read_file(FILE_NAME, NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_file(FILE_NAME, nullptr, &conf, &error), -1);
     assert_memory_equal(&conf, &before, sizeof(conf));
 }
 

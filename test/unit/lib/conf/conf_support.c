@@ -14,7 +14,7 @@ int directory_enter(void **state)
     assert_non_null(mkdtemp(path));
     assert_int_equal(chdir(path), 0);
     *state = path;
-    return environment_clear(NULL);
+    return environment_clear(nullptr);
 }
 
 int directory_leave(void **state)
@@ -30,7 +30,7 @@ int directory_leave(void **state)
 int environment_clear(void **state)
 {
     (void)state;
-    for (char **entry = environ; *entry != NULL;) {
+    for (char **entry = environ; *entry != nullptr;) {
         char name[128];
         (void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(*entry, "="), *entry);
         if (strncmp(name, "VIPGOSSIP_", 10) != 0 && strncmp(name, "KEEPALIVED_", 11) != 0)
@@ -53,7 +53,7 @@ void read_good(const char *text, struct conf *ret)
 {
     struct conf_error error;
     file_write(FILE_NAME, text, strlen(text));
-    if (conf_read_file(FILE_NAME, NULL, ret, &error) != 0)
+    if (conf_read_file(FILE_NAME, nullptr, ret, &error) != 0)
         fail_msg("%s\nin:\n%s", error.text, text);
 }
 
@@ -61,7 +61,7 @@ void read_bad(const char *text, struct conf_error *ret)
 {
     struct conf conf;
     file_write(FILE_NAME, text, strlen(text));
-    if (conf_read_file(FILE_NAME, NULL, &conf, ret) != -1)
+    if (conf_read_file(FILE_NAME, nullptr, &conf, ret) != -1)
         fail_msg("not refused:\n%s", text);
 }
 
@@ -73,8 +73,8 @@ void assert_address(const struct conf_address *address, const char *text)
 
 void environment_set(const char *const *variables)
 {
-    environment_clear(NULL);
-    for (; *variables != NULL; variables++) {
+    environment_clear(nullptr);
+    for (; *variables != nullptr; variables++) {
         char name[64];
         const size_t length = strcspn(*variables, "=");
         (void)snprintf(name, sizeof(name), "%.*s", (int)length, *variables);

@@ -28,7 +28,7 @@ int directory_leave(void **state);
 
 /* Clears every VIPGOSSIP_ variable. */
 int environment_clear(void **state);
-/* Clears it, and sets these: "NAME=VALUE" each, up to NULL. */
+/* Clears it, and sets these: "NAME=VALUE" each, up to nullptr. */
 void environment_set(const char *const *variables);
 
 void file_write(const char *name, const void *bytes, size_t length);

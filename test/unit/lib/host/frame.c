@@ -282,5 +282,5 @@ int main(void)
         cmocka_unit_test(test_an_overheard_beacon_is_only_what_came_and_fits),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

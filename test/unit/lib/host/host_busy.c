@@ -46,7 +46,7 @@ static pid_t start_changes(void)
     (void)execl("/bin/sh", "sh", "-c",
                 "while :; do echo addr add 172.16.0.1/32 dev lo; "
                 "echo addr del 172.16.0.1/32 dev lo; done | ip -batch -",
-                (char *)NULL);
+                (char *)nullptr);
     _exit(127);
 }
 
@@ -70,7 +70,7 @@ static void test_what_changes_while_it_is_listed_is_listed_again(void **state)
         host_deinit(&host);
     }
     (void)kill(-child, SIGKILL);
-    (void)waitpid(child, NULL, 0);
+    (void)waitpid(child, nullptr, 0);
     assert_int_equal(failed, 0);
 }
 
@@ -79,5 +79,5 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_what_changes_while_it_is_listed_is_listed_again),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

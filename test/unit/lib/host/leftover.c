@@ -76,8 +76,8 @@ static void assert_needed(const struct kernel_address *found, const char *words)
 {
     const char *why = leftover_why_needed(&conf, &host, found);
 
-    if (why == NULL || strstr(why, words) == NULL)
-        fail_msg("expected \"%s\", but got \"%s\"", words, why != NULL ? why : "no reason");
+    if (why == nullptr || strstr(why, words) == nullptr)
+        fail_msg("expected \"%s\", but got \"%s\"", words, why != nullptr ? why : "no reason");
 }
 
 static void only_a_permanent_copy_on_the_own_interface_is_a_leftover(void **state)
@@ -230,5 +230,5 @@ int main(void)
         cmocka_unit_test_setup(the_oldest_ipv6_address_stays_behind_a_link_local_gateway, set_up),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

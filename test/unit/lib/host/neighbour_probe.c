@@ -32,8 +32,8 @@ static void test_a_host_that_replies_gets_one_broadcast_and_then_unicasts(void *
     struct neighbour_probe probe = {0};
 
     for (unsigned i = 0; i < 10; i++) {
-        neighbour_probe_aim(&probe, &router.address, NULL);
-        assert_int_equal(neighbour_probe_next(&probe) == NULL, i == 0);
+        neighbour_probe_aim(&probe, &router.address, nullptr);
+        assert_int_equal(neighbour_probe_next(&probe) == nullptr, i == 0);
         assert_true(neighbour_probe_note(&probe, &router, 1));
     }
 }
@@ -110,5 +110,5 @@ int main(void)
         cmocka_unit_test(test_a_replaced_router_is_found),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

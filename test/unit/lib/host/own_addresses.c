@@ -179,5 +179,5 @@ int main(void)
         cmocka_unit_test_setup(only_a_better_address_replaces_the_one_in_use, set_up),
         cmocka_unit_test_setup(a_heartbeat_interface_is_waited_for_and_keeps_the_order, set_up),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

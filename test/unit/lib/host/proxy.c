@@ -57,5 +57,5 @@ int main(void)
         cmocka_unit_test(test_a_new_suspect_replaces_its_former_entry_or_the_oldest),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

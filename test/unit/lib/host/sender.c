@@ -25,7 +25,7 @@ static struct conf conf;
 
 static struct conf_address parse(const char *text)
 {
-    struct conf_address ret = {.family = strchr(text, ':') != NULL ? AF_INET6 : AF_INET,
+    struct conf_address ret = {.family = strchr(text, ':') != nullptr ? AF_INET6 : AF_INET,
                                .prefix = 24};
 
     assert_int_equal(inet_pton(ret.family, text, ret.bytes), 1);
@@ -73,7 +73,7 @@ static void test_the_sender_follows_from_the_port_and_the_purpose(void **state)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         const struct sender sender = usual_sender(rows[i].port);
         const struct conf_address target = parse(rows[i].target);
-        const struct sender_probe probe = {rows[i].purpose, &target, NULL};
+        const struct sender_probe probe = {rows[i].purpose, &target, nullptr};
         struct frame frame;
 
         assert_int_equal(sender_build(&sender, probe, &frame), 1);
@@ -94,7 +94,7 @@ static void test_an_ipv6_host_is_not_probed_without_a_usable_address(void **stat
         {.address = parse("fd00::100")},
     };
     const struct conf_address router = parse("fe80::1");
-    const struct sender_probe probe = {SENDER_FOR_HOST, &router, NULL};
+    const struct sender_probe probe = {SENDER_FOR_HOST, &router, nullptr};
     struct sender sender = {0};
     struct frame frame;
 
@@ -114,7 +114,7 @@ static void test_only_a_solicitation_for_a_vip_goes_to_all_nodes(void **state)
     const struct conf_address target = parse("fd00::9");
     struct frame frame;
 
-    (void)sender_build(&sender, (struct sender_probe){SENDER_FOR_HOST, &target, NULL}, &frame);
+    (void)sender_build(&sender, (struct sender_probe){SENDER_FOR_HOST, &target, nullptr}, &frame);
     expect_address(frame.bytes + AT_IP_DESTINATION, "ff02::1:ff00:9");
     (void)sender_build(&sender, (struct sender_probe){SENDER_FOR_HOST, &target, sender.mac},
                        &frame);
@@ -125,14 +125,14 @@ static void test_only_a_solicitation_for_a_vip_goes_to_all_nodes(void **state)
     expect_address(built.frames[0].bytes + AT_IP_DESTINATION, "ff02::1");
 }
 
-/* `second` is NULL if there is only one frame. */
+/* `second` is nullptr if there is only one frame. */
 static void expect_senders(struct sender_frames built, const char *first, const char *second)
 {
     const unsigned at = frame_is_arp(&built.frames[0]) ? AT_ARP_SENDER : AT_IP_SOURCE;
 
-    assert_int_equal(built.count, second != NULL ? 2 : 1);
+    assert_int_equal(built.count, second != nullptr ? 2 : 1);
     expect_address(built.frames[0].bytes + at, first);
-    if (second != NULL)
+    if (second != nullptr)
         expect_address(built.frames[1].bytes + at, second);
 }
 
@@ -195,9 +195,9 @@ static void test_a_vip_is_solicited_from_the_derived_address_if_there_is_no_othe
     const struct sender_vip_probe probe = {.occasion = SENDER_SILENT_HOLDER, .target = &target};
     struct sender sender = {.mac = {2, [5] = 2}};
 
-    expect_senders(sender_build_for_vip(&sender, &probe), DERIVED, NULL);
+    expect_senders(sender_build_for_vip(&sender, &probe), DERIVED, nullptr);
     sender.ipv6 = parse(DERIVED);
-    expect_senders(sender_build_for_vip(&sender, &probe), DERIVED, NULL);
+    expect_senders(sender_build_for_vip(&sender, &probe), DERIVED, nullptr);
 }
 
 static void test_a_gateway_outside_the_own_networks_is_asked_in_both_forms(void **state)
@@ -206,10 +206,10 @@ static void test_a_gateway_outside_the_own_networks_is_asked_in_both_forms(void 
     const struct conf_address gateways[] = {parse("10.0.1.1"), parse("10.7.0.1"), parse("fe80::1")};
     struct sender sender = usual_sender(SENDER_PORT_UNTESTED);
 
-    expect_senders(sender_build_for_gateway(&sender, &gateways[0], NULL), NEAR, NULL);
-    expect_senders(sender_build_for_gateway(&sender, &gateways[1], NULL), NONE, "10.0.0.2");
+    expect_senders(sender_build_for_gateway(&sender, &gateways[0], nullptr), NEAR, nullptr);
+    expect_senders(sender_build_for_gateway(&sender, &gateways[1], nullptr), NONE, "10.0.0.2");
     sender.ipv6.family = 0;
-    assert_int_equal(sender_build_for_gateway(&sender, &gateways[2], NULL).count, 0);
+    assert_int_equal(sender_build_for_gateway(&sender, &gateways[2], nullptr).count, 0);
 }
 
 static void test_an_ordinary_link_frame_has_a_target_and_is_never_a_reply(void **state)
@@ -239,5 +239,5 @@ int main(void)
         cmocka_unit_test(test_an_ordinary_link_frame_has_a_target_and_is_never_a_reply),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

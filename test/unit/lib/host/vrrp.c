@@ -139,5 +139,5 @@ int main(void)
         cmocka_unit_test(test_arp_answers_name_a_mac_and_our_own_probe_names_nobody),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -61,5 +61,5 @@ int main(void)
         cmocka_unit_test(each_marker_accounts_for_one_socket),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

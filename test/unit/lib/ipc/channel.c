@@ -135,5 +135,5 @@ int main(void)
         PAIR_TEST(test_all_messages_and_the_end_are_read_after_a_socket_error),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

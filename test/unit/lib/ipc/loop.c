@@ -72,5 +72,5 @@ int main(void)
         cmocka_unit_test(test_a_new_source_with_the_number_of_a_closed_one_wakes_the_loop),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -367,7 +367,7 @@ static void test_nobody_can_change_the_setup_afterwards(void **state)
     assert_int_equal(errno, EPERM);
     assert_int_equal(ftruncate(fd, 0), -1);
     assert_int_equal(ftruncate(fd, (off_t)(2 * sizeof(*setup))), -1);
-    assert_ptr_equal(mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0), MAP_FAILED);
+    assert_ptr_equal(mmap(nullptr, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0), MAP_FAILED);
     assert_int_equal(fcntl(fd, F_ADD_SEALS, 0), -1);
     (void)close(fd);
     free(setup);
@@ -438,5 +438,5 @@ int main(void)
         cmocka_unit_test(test_a_setup_that_is_not_sealed_or_too_short_is_refused),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -64,5 +64,5 @@ int main(void)
         cmocka_unit_test(test_tenants_are_bounded_and_only_the_first_is_ready),
         cmocka_unit_test(test_mistakes_are_as_long_as_their_count_and_of_a_known_kind),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -102,7 +102,7 @@ static bool hold(pid_t child, pid_t *ret)
     assert_int_equal(pipe(ends), 0);
     *ret = fork();
     if (*ret == 0) {
-        done = ptrace(PTRACE_SEIZE, child, NULL, NULL) == 0 ? 'y' : 'n';
+        done = ptrace(PTRACE_SEIZE, child, nullptr, nullptr) == 0 ? 'y' : 'n';
         (void)!write(ends[1], &done, 1);
         for (;;)
             (void)pause();
@@ -116,7 +116,7 @@ static bool hold(pid_t child, pid_t *ret)
 static void let_go(pid_t holder)
 {
     assert_int_equal(kill(holder, SIGKILL), 0);
-    assert_int_equal(waitpid(holder, NULL, 0), holder);
+    assert_int_equal(waitpid(holder, nullptr, 0), holder);
 }
 
 /* Who waits for a child that a dead disk holds waits for ever. */
@@ -167,5 +167,5 @@ int main(void)
         cmocka_unit_test(test_a_child_that_cannot_be_ended_is_left_behind_and_collected_later),
     };
 
-    return cmocka_run_group_tests_name("launch_reader", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("launch_reader", tests, nullptr, nullptr);
 }

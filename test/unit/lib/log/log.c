@@ -39,7 +39,7 @@ static void assert_matches(const char *text, const char *pattern)
 {
     regex_t compiled;
     assert_int_equal(regcomp(&compiled, pattern, REG_EXTENDED | REG_NOSUB), 0);
-    int result = regexec(&compiled, text, 0, NULL, 0);
+    int result = regexec(&compiled, text, 0, nullptr, 0);
     regfree(&compiled);
     if (result != 0)
         fail_msg("\"%s\" does not match \"%s\"", text, pattern);
@@ -92,7 +92,7 @@ static void test_nobody_waits_for_a_reader_that_has_stopped(void **state)
     assert_true(length > 4096);
     text[length] = '\0';
     size_t lines = 0;
-    for (const char *at = text; (at = strchr(at, '\n')) != NULL; at++)
+    for (const char *at = text; (at = strchr(at, '\n')) != nullptr; at++)
         lines++;
     log_info("again");
     length = read(ends[0], text, sizeof(text) - 1);
@@ -217,16 +217,16 @@ static void test_levels_have_words(void **state)
 static void say_with_fields(void)
 {
     static const struct log_field fields[] = {{"VIPGOSSIP_VIP", "web"},
-                                              {"VIPGOSSIP_NODE", NULL},
+                                              {"VIPGOSSIP_NODE", nullptr},
                                               {"VIPGOSSIP_REASON", "a\nB=c"},
-                                              {NULL, NULL}};
+                                              {nullptr, nullptr}};
     char stream[64];
     struct stat status;
 
     assert_int_equal(fstat(STDERR_FILENO, &status), 0);
     (void)snprintf(stream, sizeof(stream), "%ju:%ju", (uintmax_t)status.st_dev,
                    (uintmax_t)status.st_ino);
-    if (getenv("JOURNAL_STREAM") == NULL)
+    if (getenv("JOURNAL_STREAM") == nullptr)
         setenv("JOURNAL_STREAM", stream, 1);
     log_open("vipgossip-engine", LOG_LEVEL_NOTICE);
     log_open_journal(JOURNAL);
@@ -284,5 +284,5 @@ int main(void)
         cmocka_unit_test(test_a_line_with_fields_goes_to_the_journal_itself),
         cmocka_unit_test(test_standard_error_that_is_not_the_journal_gets_the_line),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

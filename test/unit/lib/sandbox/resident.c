@@ -86,7 +86,7 @@ static bool locks_later_memory(void)
     resident_lock(&resident, "child");
     char *block = calloc(1, BLOCK);
     resident_follow_heap(&resident);
-    const bool ret = resident.is_locked && block != NULL && is_locked(block + BLOCK - 1) &&
+    const bool ret = resident.is_locked && block != nullptr && is_locked(block + BLOCK - 1) &&
                      deep_frame_is_locked();
     free(block);
     return ret;
@@ -122,7 +122,7 @@ static bool grows_beyond_the_limit(void)
     char *block = calloc(1, BLOCK);
     char *large = calloc(1, 2 * USUAL_LIMIT);
     resident_follow_heap(&resident);
-    const bool ret = block != NULL && large != NULL && !is_locked(block + BLOCK - 1) &&
+    const bool ret = block != nullptr && large != nullptr && !is_locked(block + BLOCK - 1) &&
                      !is_locked(large) && !resident.is_locked;
     free(large);
     free(block);
@@ -162,5 +162,5 @@ int main(void)
         cmocka_unit_test(test_a_limit_that_is_too_low_leaves_the_keys_locked),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -91,14 +91,14 @@ static void assert_named(void (*child)(void), const char *name)
     run(child, &end);
     (void)snprintf(expected, sizeof(expected), "the system call %s (", name);
     if (!WIFSIGNALED(end.status) || WTERMSIG(end.status) != SIGSYS ||
-        strstr(end.text, expected) == NULL)
+        strstr(end.text, expected) == nullptr)
         fail_msg("%s: status %d, \"%s\"", name, end.status, end.text);
     assert_memory_equal(end.text, "child: error: ", strlen("child: error: "));
 }
 
 static void child_executes(void)
 {
-    char *const arguments[] = {(char[]){"true"}, NULL};
+    char *const arguments[] = {(char[]){"true"}, nullptr};
 
     enter();
     (void)execv("/bin/true", arguments);
@@ -131,12 +131,12 @@ static void child_asks_for_a_signal_to_its_parent(void)
 static void child_makes_code(void)
 {
     enter();
-    (void)mmap(NULL, 4096, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    (void)mmap(nullptr, 4096, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 }
 
 static void child_makes_memory_executable(void)
 {
-    void *page = mmap(NULL, 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    void *page = mmap(nullptr, 4096, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 
     enter();
     (void)mprotect(page, 4096, PROT_READ | PROT_EXEC);
@@ -161,7 +161,7 @@ static void child_does_it_while_the_signal_is_blocked(void)
 
     enter();
     (void)sigfillset(&all);
-    (void)sigprocmask(SIG_BLOCK, &all, NULL);
+    (void)sigprocmask(SIG_BLOCK, &all, nullptr);
     (void)uname(&system);
 }
 
@@ -203,14 +203,14 @@ static void child_lives(void)
     /* Small, large, moved, given back; then time, randomness and a failure that is printed. */
     for (size_t bytes = 16; bytes <= ((size_t)64 << 20); bytes *= 8) {
         memory = malloc(bytes);
-        if (memory == NULL)
+        if (memory == nullptr)
             _exit(2);
         memset(memory, 1, bytes);
         memory = realloc(memory, bytes * 2);
         free(memory);
     }
     (void)syscall(SYS_clock_gettime, CLOCK_BOOTTIME, &now);
-    (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &moment, NULL);
+    (void)clock_nanosleep(CLOCK_MONOTONIC, 0, &moment, nullptr);
     if (getrandom(&now, sizeof(now), 0) < 0)
         _exit(3);
     (void)getppid();
@@ -273,9 +273,9 @@ static void child_tries_paths(void)
     MUST_FAIL(syscall(SYS_open, "/dev/null", O_RDONLY), EACCES);
 #endif
 #ifdef SYS_openat2
-    MUST_FAIL(syscall(SYS_openat2, AT_FDCWD, "/dev/null", NULL, 0), EACCES);
+    MUST_FAIL(syscall(SYS_openat2, AT_FDCWD, "/dev/null", nullptr, 0), EACCES);
 #endif
-    must(fopen("/dev/null", "re") == NULL, "fopen");
+    must(fopen("/dev/null", "re") == nullptr, "fopen");
 }
 
 static void test_opening_or_looking_up_a_path_fails_and_is_not_fatal(void **state)
@@ -378,7 +378,7 @@ static void assert_aborted(void (*child)(void), const char *says)
 
     run(child, &end);
     if (!WIFSIGNALED(end.status) || WTERMSIG(end.status) != SIGABRT ||
-        strstr(end.text, says) == NULL)
+        strstr(end.text, says) == nullptr)
         fail_msg("status %d, \"%s\"", end.status, end.text);
 }
 
@@ -394,7 +394,7 @@ static void child_is_stopped_while_it_sleeps(void)
     const struct timespec a_while = {0, 300000000};
 
     enter();
-    if (nanosleep(&a_while, NULL) != 0)
+    if (nanosleep(&a_while, nullptr) != 0)
         _exit(3);
 }
 
@@ -426,7 +426,7 @@ static void child_has_no_files(void)
     char file[64];
     int result;
 
-    if (mkdtemp(path) == NULL || mkdtemp(kept) == NULL)
+    if (mkdtemp(path) == nullptr || mkdtemp(kept) == nullptr)
         _exit(1);
     (void)snprintf(file, sizeof(file), "%s/x", path);
     (void)close(open(file, O_CREAT | O_WRONLY | O_CLOEXEC, 0600));
@@ -533,5 +533,5 @@ int main(void)
         cmocka_unit_test(test_calls_have_names),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

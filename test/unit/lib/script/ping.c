@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#define RUNS_PING(...) ping_is_run_by((const char *const[]){__VA_ARGS__, NULL})
+#define RUNS_PING(...) ping_is_run_by((const char *const[]){__VA_ARGS__, nullptr})
 
 static void test_ping_counts_only_as_a_program(void **state)
 {
@@ -100,5 +100,5 @@ int main(void)
         cmocka_unit_test(test_scripts_are_read_but_data_and_binaries_are_not),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -65,5 +65,5 @@ int main(void)
         cmocka_unit_test(test_append_whole_leaves_no_fragment),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

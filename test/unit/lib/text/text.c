@@ -120,5 +120,5 @@ int main(void)
         cmocka_unit_test(test_the_beginning_of_a_truncated_secret_is_hidden),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

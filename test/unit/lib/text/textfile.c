@@ -22,7 +22,7 @@ static int enter_directory(void **state)
     char path[] = "/tmp/vipgossip-textfile-XXXXXX";
 
     (void)state;
-    return mkdtemp(path) != NULL ? chdir(path) : -1;
+    return mkdtemp(path) != nullptr ? chdir(path) : -1;
 }
 
 static int leave_directory(void **state)
@@ -32,7 +32,7 @@ static int leave_directory(void **state)
     (void)state;
     (void)unlink("file");
     (void)unlink("link");
-    return getcwd(path, sizeof(path)) != NULL && chdir("/") == 0 ? rmdir(path) : -1;
+    return getcwd(path, sizeof(path)) != nullptr && chdir("/") == 0 ? rmdir(path) : -1;
 }
 
 static void write_file(const char *bytes, size_t length)
@@ -130,5 +130,5 @@ int main(void)
         IN_DIRECTORY(test_short_reads_are_joined),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -69,7 +69,7 @@ static void assert_accepted(struct fixture *fixture, enum fixture_node to,
 static void test_every_truncation_of_a_good_datagram_is_dropped_and_counted(void **state)
 {
     struct fixture *fixture = *state;
-    const struct datagram good = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram good = fixture_send(fixture, ALPHA, BETA, nullptr);
     for (uint16_t length = 0; length < good.length; length++) {
         struct datagram part = good;
         part.length = length;
@@ -104,7 +104,7 @@ static enum drop drop_of_flipped(unsigned byte)
 static void test_every_flipped_bit_is_noticed(void **state)
 {
     struct fixture *fixture = *state;
-    const struct datagram good = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram good = fixture_send(fixture, ALPHA, BETA, nullptr);
     for (unsigned byte = 0; byte < good.length; byte++) {
         for (unsigned bit = 0; bit < 8; bit++) {
             struct datagram flipped = good;
@@ -120,7 +120,7 @@ static void test_garbage_is_dropped_before_anything_is_decoded(void **state)
 {
     struct fixture *fixture = *state;
     struct wire *wire = &fixture->hosts[BETA].wire;
-    const struct datagram good = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram good = fixture_send(fixture, ALPHA, BETA, nullptr);
     struct prng prng = {99};
     print_message("seed %llu\n", (unsigned long long)prng.state);
     for (unsigned round = 0; round < 20000; round++) {
@@ -154,7 +154,7 @@ static void test_a_datagram_that_comes_twice_is_replayed(void **state)
 {
     struct fixture *fixture = *state;
     struct message_in message;
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_accepted(fixture, BETA, &datagram, &message);
     assert_dropped(fixture, BETA, &datagram, DROP_REPLAYED);
 }
@@ -162,7 +162,7 @@ static void test_a_datagram_that_comes_twice_is_replayed(void **state)
 static void test_a_datagram_does_not_come_back_to_its_sender(void **state)
 {
     struct fixture *fixture = *state;
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     struct message_in message;
     assert_int_equal(fixture_receive(fixture, ALPHA, &datagram, &message), DROP_REFLECTED);
 }
@@ -170,7 +170,7 @@ static void test_a_datagram_does_not_come_back_to_its_sender(void **state)
 static void test_a_datagram_for_another_node_is_dropped(void **state)
 {
     struct fixture *fixture = *state;
-    struct datagram datagram = fixture_send(fixture, ALPHA, GAMMA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, GAMMA, nullptr);
     assert_dropped(fixture, BETA, &datagram, DROP_RECEIVER);
 }
 
@@ -178,7 +178,7 @@ static void test_a_datagram_of_another_cluster_is_dropped(void **state)
 {
     struct fixture *fixture = *state;
     fixture->hosts[ALPHA].wire.keyring.cluster = name_id("another");
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_dropped(fixture, BETA, &datagram, DROP_CLUSTER);
 }
 
@@ -186,7 +186,7 @@ static void test_a_datagram_of_an_unknown_node_is_dropped(void **state)
 {
     struct fixture *fixture = *state;
     fixture->hosts[ALPHA].wire.keyring.node_id[ALPHA] = name_id("stranger");
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_dropped(fixture, BETA, &datagram, DROP_SENDER);
 }
 
@@ -196,7 +196,7 @@ static void test_a_wrong_key_is_counted_for_the_node_that_is_named(void **state)
     uint8_t key[1][KEY_BYTES];
     fixture_key(2, key[0]);
     fixture_rekey(fixture, ALPHA, (const uint8_t (*)[KEY_BYTES])key, 1);
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_dropped(fixture, BETA, &datagram, DROP_MAC);
     assert_true(fixture->hosts[BETA].wire.peers[ALPHA].mac_failures == 1);
     assert_true(fixture->hosts[BETA].wire.peers[GAMMA].mac_failures == 0);
@@ -205,7 +205,7 @@ static void test_a_wrong_key_is_counted_for_the_node_that_is_named(void **state)
 static void test_an_incarnation_that_has_ended_is_not_heard_again(void **state)
 {
     struct fixture *fixture = *state;
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     fixture->hosts[BETA].core.dead[ALPHA] = 1000 + ALPHA;
     assert_dropped(fixture, BETA, &datagram, DROP_DEAD_INCARNATION);
 }
@@ -214,11 +214,11 @@ static void test_an_unconfirmed_incarnation_cannot_push_out_the_confirmed_window
 {
     struct fixture *fixture = *state;
     struct message_in message;
-    const struct datagram before = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram before = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_accepted(fixture, BETA, &before, &message);
     for (uint64_t incarnation = 50; incarnation < 60; incarnation++) {
         fixture_restart(fixture, ALPHA, incarnation);
-        struct datagram other = fixture_send(fixture, ALPHA, BETA, NULL);
+        struct datagram other = fixture_send(fixture, ALPHA, BETA, nullptr);
         assert_accepted(fixture, BETA, &other, &message);
     }
     assert_dropped(fixture, BETA, &before, DROP_REPLAYED);
@@ -229,12 +229,12 @@ static void test_the_window_of_an_incarnation_comes_along_when_it_is_confirmed(v
     struct fixture *fixture = *state;
     struct message_in message;
     fixture_restart(fixture, ALPHA, 77);
-    const struct datagram before = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram before = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_accepted(fixture, BETA, &before, &message);
     fixture->hosts[BETA].core.incarnation[ALPHA] = 77;
     fixture->hosts[BETA].core.seq[ALPHA] = 0;
     assert_dropped(fixture, BETA, &before, DROP_REPLAYED);
-    const struct datagram after = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram after = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_accepted(fixture, BETA, &after, &message);
 }
 
@@ -243,8 +243,8 @@ static void test_a_replaced_incarnation_keeps_its_one_window(void **state)
 {
     struct fixture *fixture = *state;
     struct message_in message;
-    const struct datagram early = fixture_send(fixture, ALPHA, BETA, NULL);
-    const struct datagram late = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram early = fixture_send(fixture, ALPHA, BETA, nullptr);
+    const struct datagram late = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_accepted(fixture, BETA, &early, &message);
     fixture->hosts[BETA].core.incarnation[ALPHA] = 77;
     assert_dropped(fixture, BETA, &early, DROP_REPLAYED);
@@ -287,5 +287,5 @@ int main(void)
         WIRE_TEST(test_the_window_of_an_incarnation_comes_along_when_it_is_confirmed),
         WIRE_TEST(test_a_replaced_incarnation_keeps_its_one_window),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

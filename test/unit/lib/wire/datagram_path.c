@@ -49,7 +49,7 @@ static void step(struct bus *bus, uint8_t node, struct event event);
 
 static bool is_up(const struct node *node)
 {
-    return node->core != NULL && !node->cloned;
+    return node->core != nullptr && !node->cloned;
 }
 
 static void carry(struct bus *bus, uint8_t from, uint8_t to, const struct datagram *datagram)
@@ -166,7 +166,7 @@ static void boot(struct bus *bus, uint8_t host, uint64_t incarnation)
     free(node->wire);
     node->core = calloc(1, core_size());
     node->wire = calloc(1, sizeof *node->wire);
-    assert_true(node->core != NULL && node->wire != NULL);
+    assert_true(node->core != nullptr && node->wire != nullptr);
     node->has_address = false;
     core_init(node->core, &config, bus->now);
     struct keyring derived;
@@ -311,7 +311,7 @@ static void test_an_ended_life_that_is_heard_late_stops_nobody(void **state)
     run(bus, 3 * NS_PER_S);
     struct message_out *out = calloc(1, sizeof *out);
     struct datagram *late = calloc(EGRESS_DATAGRAMS_MAX, sizeof *late);
-    assert_true(out != NULL && late != NULL);
+    assert_true(out != nullptr && late != nullptr);
     assert_int_equal(wire_egress(bus->nodes[A].wire, bus->nodes[A].core, B, out, late), 1);
     boot(bus, A, 5555);
     run(bus, 3 * NS_PER_S);
@@ -347,5 +347,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_an_ended_life_that_is_heard_late_stops_nobody, set_up,
                                         tear_down),
     };
-    return cmocka_run_group_tests_name("datagram_path", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("datagram_path", tests, nullptr, nullptr);
 }

@@ -225,14 +225,14 @@ static void test_every_datagram_has_a_counter_of_its_own_per_peer(void **state)
     static const uint64_t expected[] = {1, 2, 3};
     for (unsigned i = 0; i < 3; i++) {
         struct header header;
-        struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+        struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
         assert_int_equal(
             datagram_read_header(DATAGRAM_ITEMS, datagram.bytes, datagram.length, &header),
             DROP_NONE);
         assert_true(header.counter == expected[i]);
     }
     struct header header;
-    struct datagram datagram = fixture_send(fixture, ALPHA, GAMMA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, GAMMA, nullptr);
     assert_int_equal(datagram_read_header(DATAGRAM_ITEMS, datagram.bytes, datagram.length, &header),
                      DROP_NONE);
     assert_true(header.counter == 1);
@@ -243,14 +243,14 @@ static void test_the_own_record_is_signed_once_per_seq(void **state)
 {
     struct fixture *fixture = *state;
     struct host *alpha = &fixture->hosts[ALPHA];
-    (void)fixture_send(fixture, ALPHA, BETA, NULL);
+    (void)fixture_send(fixture, ALPHA, BETA, nullptr);
     /* A mark that only signing again would remove. */
     alpha->wire.records[ALPHA].signature.bytes[0] ^= 1;
     const struct signed_record marked = alpha->wire.records[ALPHA];
-    (void)fixture_send(fixture, ALPHA, GAMMA, NULL);
+    (void)fixture_send(fixture, ALPHA, GAMMA, nullptr);
     assert_memory_equal(&marked, &alpha->wire.records[ALPHA], sizeof(marked));
     alpha->core.record.seq++;
-    (void)fixture_send(fixture, ALPHA, BETA, NULL);
+    (void)fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_memory_not_equal(marked.signature.bytes, alpha->wire.records[ALPHA].signature.bytes,
                             SIGNATURE_BYTES);
     assert_true(alpha->wire.records[ALPHA].seq == 2);
@@ -265,10 +265,10 @@ static void test_only_the_record_that_the_core_names_is_relayed(void **state)
     memset(&out, 0, sizeof(out));
     out.relay_count = 1;
     out.relays[0].node = GAMMA;
-    const uint16_t without = fixture_send(fixture, ALPHA, BETA, NULL).length;
+    const uint16_t without = fixture_send(fixture, ALPHA, BETA, nullptr).length;
     assert_int_equal(fixture_send(fixture, ALPHA, BETA, &out).length, without);
 
-    struct datagram datagram = fixture_send(fixture, GAMMA, ALPHA, NULL);
+    struct datagram datagram = fixture_send(fixture, GAMMA, ALPHA, nullptr);
     assert_int_equal(fixture_receive(fixture, ALPHA, &datagram, &message), DROP_NONE);
     assert_int_equal(fixture_send(fixture, ALPHA, BETA, &out).length, without);
     fixture_learn(fixture, ALPHA, &message);
@@ -288,7 +288,7 @@ static void test_a_relayed_record_goes_through_two_relays_as_it_was_signed(void 
     static const enum fixture_node way[] = {GAMMA, ALPHA, BETA, DELTA};
     for (unsigned hop = 0; hop + 1 < sizeof(way) / sizeof(way[0]); hop++) {
         struct datagram datagram =
-            fixture_send(fixture, way[hop], way[hop + 1], hop == 0 ? NULL : &out);
+            fixture_send(fixture, way[hop], way[hop + 1], hop == 0 ? nullptr : &out);
         assert_int_equal(fixture_receive(fixture, way[hop + 1], &datagram, &message), DROP_NONE);
         fixture_learn(fixture, way[hop + 1], &message);
     }
@@ -314,7 +314,7 @@ static void test_an_age_beyond_what_fits_is_the_oldest_there_is(void **state)
         {UINT64_MAX, UINT64_C(4294967295000)},
     };
     struct message_in message;
-    struct datagram datagram = fixture_send(fixture, GAMMA, ALPHA, NULL);
+    struct datagram datagram = fixture_send(fixture, GAMMA, ALPHA, nullptr);
     assert_int_equal(fixture_receive(fixture, ALPHA, &datagram, &message), DROP_NONE);
     fixture_learn(fixture, ALPHA, &message);
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -338,8 +338,8 @@ static void test_a_last_will_comes_in_whatever_came_before_it(void **state)
     struct host *alpha = &fixture->hosts[ALPHA];
     struct message_in *message = malloc(sizeof(*message));
     struct record record = alpha->core.record;
-    struct datagram early = fixture_send(fixture, ALPHA, BETA, NULL);
-    struct datagram late = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram early = fixture_send(fixture, ALPHA, BETA, nullptr);
+    struct datagram late = fixture_send(fixture, ALPHA, BETA, nullptr);
     struct datagram will;
 
     assert_non_null(message);
@@ -364,7 +364,7 @@ static void test_a_last_will_comes_in_whatever_came_before_it(void **state)
     assert_int_equal(fixture_receive(fixture, BETA, &late, message), DROP_DEAD_INCARNATION);
     /* What comes after it starts over. */
     fixture_restart(fixture, ALPHA, 4711);
-    early = fixture_send(fixture, ALPHA, BETA, NULL);
+    early = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_int_equal(fixture_receive(fixture, BETA, &early, message), DROP_NONE);
     free(message);
 }
@@ -383,5 +383,5 @@ int main(void)
         WIRE_TEST(test_a_relayed_record_goes_through_two_relays_as_it_was_signed),
         WIRE_TEST(test_an_age_beyond_what_fits_is_the_oldest_there_is),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

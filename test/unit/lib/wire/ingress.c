@@ -43,7 +43,7 @@ static void assert_accepted(struct fixture *fixture, enum fixture_node to,
 static struct datagram relay_gamma(struct fixture *fixture, uint64_t age_ns)
 {
     struct message_in message;
-    struct datagram datagram = fixture_send(fixture, GAMMA, ALPHA, NULL);
+    struct datagram datagram = fixture_send(fixture, GAMMA, ALPHA, nullptr);
     assert_accepted(fixture, ALPHA, &datagram, &message);
     struct message_out out;
     memset(&out, 0, sizeof(out));
@@ -72,7 +72,7 @@ static void test_a_beat_arrives_with_its_sender_and_its_record(void **state)
 {
     struct fixture *fixture = *state;
     struct message_in message;
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_accepted(fixture, BETA, &datagram, &message);
     assert_int_equal(message.peer, ALPHA);
     assert_true(message.incarnation == 1000 + ALPHA);
@@ -100,9 +100,9 @@ static void test_both_keys_are_accepted_while_a_rotation_lasts(void **state)
     /* Beta uses the old key and accepts the new one; alpha is a step further. */
     fixture_rekey(fixture, BETA, (const uint8_t (*)[KEY_BYTES])keys, 2);
     fixture_rekey(fixture, ALPHA, (const uint8_t (*)[KEY_BYTES])swapped, 2);
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_accepted(fixture, BETA, &datagram, &message);
-    datagram = fixture_send(fixture, BETA, ALPHA, NULL);
+    datagram = fixture_send(fixture, BETA, ALPHA, nullptr);
     assert_accepted(fixture, ALPHA, &datagram, &message);
     /* Gamma has the old key alone: its record goes through alpha, under alpha's new one. */
     datagram = relay_gamma(fixture, 0);
@@ -117,7 +117,7 @@ static void test_the_first_message_of_a_new_peer_passes(void **state)
     struct fixture *fixture = *state;
     struct message_in message;
     fixture->hosts[BETA].core.incarnation[ALPHA] = 0;
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_accepted(fixture, BETA, &datagram, &message);
     assert_int_equal(message.record_count, 1);
     assert_true(fixture->hosts[BETA].wire.records[ALPHA].incarnation == 0);
@@ -128,11 +128,11 @@ static void test_a_sender_whose_incarnation_is_not_confirmed_may_only_introduce_
 {
     struct fixture *fixture = *state;
     struct message_in message;
-    struct datagram datagram = fixture_send(fixture, GAMMA, ALPHA, NULL);
+    struct datagram datagram = fixture_send(fixture, GAMMA, ALPHA, nullptr);
     assert_accepted(fixture, ALPHA, &datagram, &message);
     fixture_restart(fixture, ALPHA, 77);
     fixture->hosts[ALPHA].wire.records[GAMMA].incarnation = 0;
-    datagram = fixture_send(fixture, GAMMA, ALPHA, NULL);
+    datagram = fixture_send(fixture, GAMMA, ALPHA, nullptr);
     assert_accepted(fixture, ALPHA, &datagram, &message);
 
     struct message_out out;
@@ -186,7 +186,7 @@ static void test_bytes_that_came_before_the_confirmation_are_made_up_for(void **
     struct message_in message;
     /* The core knows alpha's record of seq 1; it came when the incarnation was not confirmed. */
     fixture->hosts[BETA].core.seq[ALPHA] = 1;
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     assert_int_equal(fixture_receive(fixture, BETA, &datagram, &message), DROP_NONE);
     assert_int_equal(message.record_count, 0);
     assert_true(fixture->hosts[BETA].wire.drops[DROP_RECORD_OLD] == 1);
@@ -280,9 +280,9 @@ static void test_an_own_record_of_another_incarnation_than_the_header_says_is_ma
     void **state)
 {
     struct fixture *fixture = *state;
-    (void)fixture_send(fixture, ALPHA, BETA, NULL);
+    (void)fixture_send(fixture, ALPHA, BETA, nullptr);
     fixture->hosts[ALPHA].wire.incarnation++;
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     fixture->hosts[BETA].core.incarnation[ALPHA]++;
     struct message_in message;
     assert_int_equal(fixture_receive(fixture, BETA, &datagram, &message), DROP_MALFORMED);
@@ -430,5 +430,5 @@ int main(void)
         WIRE_TEST(test_an_echo_of_somebody_else_with_a_bad_signature_is_dropped),
         WIRE_TEST(test_an_echo_for_another_asker_passes_untouched),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -117,7 +117,7 @@ static void test_sec_random_items_under_a_good_mac_never_get_past_their_ranges(v
     struct prng prng = {4242};
     print_message("seed %llu\n", (unsigned long long)prng.state);
     for (unsigned round = 0; round < 20000; round++) {
-        struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+        struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
         struct message_in message;
         fixture->hosts[ALPHA].core.record.seq++;
         for (uint64_t change = prng_between(&prng, 1, 4); change > 0; change--) {
@@ -145,5 +145,5 @@ int main(void)
         WIRE_TEST(test_sec_arrays_nested_as_deep_as_a_datagram_is_long_are_harmless),
         WIRE_TEST(test_sec_random_items_under_a_good_mac_never_get_past_their_ranges),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -20,7 +20,7 @@ static void from_hex(const char *hex, uint8_t *ret, size_t length)
     for (size_t i = 0; i < length; i++) {
         const char *high = strchr(digits, hex[2 * i]);
         const char *low = strchr(digits, hex[2 * i + 1]);
-        assert_true(high != NULL && low != NULL);
+        assert_true(high != nullptr && low != nullptr);
         ret[i] = (uint8_t)((high - digits) << 4 | (low - digits));
     }
 }
@@ -489,5 +489,5 @@ int main(void)
         cmocka_unit_test(test_two_nodes_with_one_public_key_are_refused),
         cmocka_unit_test(test_a_wiped_keyring_holds_no_secret),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -353,5 +353,5 @@ int main(void)
         cmocka_unit_test(test_what_is_understood_is_the_last_element_or_missing),
         cmocka_unit_test(test_an_integer_in_a_longer_form_than_needed_is_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -32,7 +32,7 @@ static int tear_down(void **state)
 static struct datagram beat(struct fixture *fixture, enum fixture_node to)
 {
     fixture->hosts[ALPHA].core.record.seq++;
-    return fixture_send(fixture, ALPHA, to, NULL);
+    return fixture_send(fixture, ALPHA, to, nullptr);
 }
 
 static void take(struct fixture *fixture, enum fixture_node to, const struct datagram *datagram,
@@ -157,7 +157,7 @@ static void test_the_same_renewal_once_more_is_no_missed_record(void **state)
     struct fixture *fixture = *state;
     struct message_in message;
     beats(fixture, BETA, 5);
-    const struct datagram same = fixture_send(fixture, ALPHA, BETA, NULL);
+    const struct datagram same = fixture_send(fixture, ALPHA, BETA, nullptr);
     take(fixture, BETA, &same, &message);
     assert_true(message.renewed == 0);
     assert_int_equal(fixture->hosts[BETA].wire.drops[DROP_RECORD_MISSING], 0);
@@ -205,7 +205,7 @@ static void test_a_node_that_has_restarted_gets_the_record_whole(void **state)
     struct message_in message;
     beats(fixture, BETA, 10);
     fixture_restart(fixture, BETA, 77);
-    struct datagram datagram = fixture_send(fixture, BETA, ALPHA, NULL);
+    struct datagram datagram = fixture_send(fixture, BETA, ALPHA, nullptr);
     assert_int_equal(fixture_receive(fixture, ALPHA, &datagram, &message), DROP_NONE);
     datagram = beat(fixture, BETA);
     take(fixture, BETA, &datagram, &message);
@@ -310,5 +310,5 @@ int main(void)
         RENEWAL_TEST(test_a_relay_cannot_make_a_token),
         RENEWAL_TEST(test_a_relay_cannot_spoil_a_signature),
     };
-    return cmocka_run_group_tests_name("renewal", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("renewal", tests, nullptr, nullptr);
 }

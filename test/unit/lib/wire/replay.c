@@ -163,7 +163,7 @@ static void test_wire_tells_the_loss_of_a_peer(void **state)
     struct message_in message;
     assert_int_equal(wire_loss_permille(&fixture->hosts[BETA].wire, ALPHA), -1);
     for (unsigned i = 0; i < 400; i++) {
-        struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+        struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
         if (i % 4 != 0)
             assert_int_equal(fixture_receive(fixture, BETA, &datagram, &message), DROP_NONE);
     }
@@ -185,5 +185,5 @@ int main(void)
         cmocka_unit_test(test_an_outage_that_is_over_is_not_loss),
         cmocka_unit_test(test_wire_tells_the_loss_of_a_peer),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

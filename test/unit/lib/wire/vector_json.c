@@ -17,14 +17,14 @@ static int digit(char c)
 {
     const char *digits = "0123456789abcdef";
     const char *at = strchr(digits, c);
-    vector_json_require(c != '\0' && at != NULL);
+    vector_json_require(c != '\0' && at != nullptr);
     return (int)(at - digits);
 }
 
 void vector_json_bytes(const json_t *text, uint8_t *ret, size_t length)
 {
     const char *digits = json_string_value(text);
-    vector_json_require(digits != NULL && strlen(digits) == 2 * length);
+    vector_json_require(digits != nullptr && strlen(digits) == 2 * length);
     for (size_t i = 0; i < length; i++)
         ret[i] = (uint8_t)(digit(digits[2 * i]) << 4 | digit(digits[2 * i + 1]));
 }
@@ -32,7 +32,7 @@ void vector_json_bytes(const json_t *text, uint8_t *ret, size_t length)
 json_t *vector_json_hex(const uint8_t *bytes, size_t length)
 {
     char *digits = malloc(2 * length + 1);
-    vector_json_require(digits != NULL);
+    vector_json_require(digits != nullptr);
     digits[0] = '\0';
     for (size_t i = 0; i < length; i++)
         (void)snprintf(digits + 2 * i, 3, "%02x", bytes[i]);
@@ -44,8 +44,8 @@ json_t *vector_json_hex(const uint8_t *bytes, size_t length)
 static uint64_t number_of(const json_t *text)
 {
     const char *digits = json_string_value(text);
-    char *end = NULL;
-    vector_json_require(digits != NULL);
+    char *end = nullptr;
+    vector_json_require(digits != nullptr);
     uint64_t number = strtoull(digits, &end, 16);
     vector_json_require(*end == '\0');
     return number;
@@ -54,7 +54,7 @@ static uint64_t number_of(const json_t *text)
 uint64_t vector_json_number(const json_t *object, const char *key)
 {
     const json_t *text = json_object_get(object, key);
-    return text == NULL ? 0 : number_of(text);
+    return text == nullptr ? 0 : number_of(text);
 }
 
 uint32_t vector_json_small(const json_t *object, const char *key)
@@ -165,28 +165,28 @@ void vector_json_read_record(const json_t *json, struct record *ret)
     ret->vip_count = count_of(vips, VIPS_MAX);
     for (size_t i = 0; i < ret->vip_count; i++)
         read_vip(json_array_get(vips, i), &ret->vips[i]);
-    if (json_object_get(json, "swarm") != NULL)
+    if (json_object_get(json, "swarm") != nullptr)
         read_swarm(json_object_get(json, "swarm"), &ret->swarm);
     ret->capabilities = byte_of(json, "understands");
     ret->epoch = (uint32_t)json_integer_value(json_object_get(json, "epoch"));
     ret->failed_check = (uint32_t)json_integer_value(json_object_get(json, "failed_check"));
     ret->inventory = (uint32_t)json_integer_value(json_object_get(json, "inventory"));
-    ret->has_takes = json_object_get(json, "has_takes") != NULL;
-    ret->has_webhook = json_object_get(json, "has_webhook") != NULL;
-    ret->may_promote = json_object_get(json, "may_promote") != NULL;
-    ret->has_pause = json_object_get(json, "pause_ms") != NULL;
+    ret->has_takes = json_object_get(json, "has_takes") != nullptr;
+    ret->has_webhook = json_object_get(json, "has_webhook") != nullptr;
+    ret->may_promote = json_object_get(json, "may_promote") != nullptr;
+    ret->has_pause = json_object_get(json, "pause_ms") != nullptr;
     ret->pause_ms = (uint32_t)json_integer_value(json_object_get(json, "pause_ms"));
-    if (json_object_get(json, "anchor") != NULL)
+    if (json_object_get(json, "anchor") != nullptr)
         vector_json_bytes(json_object_get(json, "anchor"), ret->anchor, TOKEN_BYTES);
     const json_t *link = json_object_get(json, "link");
-    if (link != NULL)
+    if (link != nullptr)
         ret->link = (struct record_link){.vip = id_of(link, "vip"),
                                          .own_mac = vector_json_number(link, "own"),
                                          .foreign_mac = vector_json_number(link, "seen"),
                                          .reached_holder = id_of(link, "verifies"),
                                          .unreached_holder = id_of(link, "misses"),
                                          .other_mac = vector_json_number(link, "other"),
-                                         .checks = json_object_get(link, "checks") != NULL
+                                         .checks = json_object_get(link, "checks") != nullptr
                                                        ? vector_json_number(link, "checks")
                                                        : 0};
 }
@@ -239,9 +239,9 @@ void vector_json_read_message(const json_t *json, struct message_out *ret)
     ret->reply = vector_json_number(json, "answer");
     ret->sends_full_record = json_is_true(json_object_get(json, "whole"));
     ret->next_ms = vector_json_small(json, "next_ms");
-    if (probe != NULL)
+    if (probe != nullptr)
         read_question(probe, &ret->probe);
-    if (grant != NULL)
+    if (grant != nullptr)
         read_grant(grant, &ret->grant);
     ret->challenge_count = count_of(challenges, MESSAGE_CHALLENGES_MAX);
     for (size_t i = 0; i < ret->challenge_count; i++) {
@@ -309,7 +309,7 @@ static json_t *write_link(const struct record_link *link)
                      number(link->own_mac), "seen", number(link->foreign_mac), "verifies",
                      id(link->reached_holder), "misses", id(link->unreached_holder), "other",
                      number(link->other_mac), "checks",
-                     link->checks != 0 ? number(link->checks) : NULL);
+                     link->checks != 0 ? number(link->checks) : nullptr);
 }
 
 static json_t *write_record(const struct record *record)
@@ -328,7 +328,7 @@ static json_t *write_record(const struct record *record)
     bool has_swarm =
         swarm->availability != AVAILABILITY_UNKNOWN || swarm->coverage != SWARM_REPORT_NONE;
     const struct record_link *link = &record->link;
-    json_t *understands = record->capabilities == 0 ? NULL : json_integer(record->capabilities);
+    json_t *understands = record->capabilities == 0 ? nullptr : json_integer(record->capabilities);
     static const uint8_t none[TOKEN_BYTES];
     bool has_anchor = memcmp(record->anchor, none, sizeof(none)) != 0;
     return json_pack(
@@ -337,16 +337,16 @@ static json_t *write_record(const struct record *record)
         "node", id(record->node), "incarnation", number(record->incarnation), "seq",
         number(record->seq), "interval_ms", (int)record->interval_ms, "next_ms",
         (int)record->next_ms, "config", id(record->config), "flags", record->flags, "unheard",
-        unheard, "vips", vips, "swarm", has_swarm ? write_swarm(swarm) : NULL, "link",
-        link->vip == ID_NONE ? NULL : write_link(link), "understands", understands, "anchor",
-        has_anchor ? vector_json_hex(record->anchor, TOKEN_BYTES) : NULL, "epoch",
-        record->epoch == 0 ? NULL : json_integer(record->epoch), "failed_check",
-        record->failed_check == ID_NONE ? NULL : json_integer(record->failed_check), "inventory",
-        record->inventory == 0 ? NULL : json_integer(record->inventory), "has_takes",
-        record->has_takes ? json_integer(1) : NULL, "pause_ms",
-        record->has_pause ? json_integer(record->pause_ms) : NULL, "has_webhook",
-        record->has_webhook ? json_integer(1) : NULL, "may_promote",
-        record->may_promote ? json_integer(1) : NULL);
+        unheard, "vips", vips, "swarm", has_swarm ? write_swarm(swarm) : nullptr, "link",
+        link->vip == ID_NONE ? nullptr : write_link(link), "understands", understands, "anchor",
+        has_anchor ? vector_json_hex(record->anchor, TOKEN_BYTES) : nullptr, "epoch",
+        record->epoch == 0 ? nullptr : json_integer(record->epoch), "failed_check",
+        record->failed_check == ID_NONE ? nullptr : json_integer(record->failed_check), "inventory",
+        record->inventory == 0 ? nullptr : json_integer(record->inventory), "has_takes",
+        record->has_takes ? json_integer(1) : nullptr, "pause_ms",
+        record->has_pause ? json_integer(record->pause_ms) : nullptr, "has_webhook",
+        record->has_webhook ? json_integer(1) : nullptr, "may_promote",
+        record->may_promote ? json_integer(1) : nullptr);
 }
 
 static json_t *write_question(const struct message_probe *probe)

@@ -12,7 +12,7 @@
 static const char *text_of(const json_t *object, const char *key)
 {
     const char *text = json_string_value(json_object_get(object, key));
-    vector_json_require(text != NULL);
+    vector_json_require(text != nullptr);
     return text;
 }
 
@@ -38,8 +38,8 @@ static void read_nodes(struct vector_judge *judge, const json_t *node,
         (void)snprintf(judge->name[i], sizeof(judge->name[i]), "%s", text_of(entry, "name"));
         judge->core.id[i] = name_id(judge->name[i]);
         config->nodes[i].name = judge->name[i];
-        config->nodes[i].has_public_key = key != NULL;
-        if (key != NULL)
+        config->nodes[i].has_public_key = key != nullptr;
+        if (key != nullptr)
             vector_json_bytes(key, config->nodes[i].public_key, KEY_BYTES);
     }
 }
@@ -55,11 +55,11 @@ int vector_judge_init(struct vector_judge *judge, const json_t *node)
         .cluster = text_of(node, "cluster"),
         .key_count = (uint8_t)json_array_size(cluster_keys),
         .keys = (const uint8_t (*)[KEY_BYTES])keys,
-        .has_node_key = node_key != NULL,
+        .has_node_key = node_key != nullptr,
     };
     for (uint8_t i = 0; i < config.key_count; i++)
         vector_json_bytes(json_array_get(cluster_keys, i), keys[i], KEY_BYTES);
-    if (node_key != NULL)
+    if (node_key != nullptr)
         vector_json_bytes(node_key, config.node_key, KEY_BYTES);
     read_nodes(judge, node, &config);
     config.self = index_of(judge, text_of(node, "self"));
@@ -75,13 +75,13 @@ static void learn(struct vector_judge *judge, const char *name, const json_t *fa
 {
     struct core *core = &judge->core;
     uint8_t node = index_of(judge, name);
-    if (json_object_get(facts, "incarnation") != NULL)
+    if (json_object_get(facts, "incarnation") != nullptr)
         core->incarnation[node] = vector_json_number(facts, "incarnation");
-    if (json_object_get(facts, "seq") != NULL)
+    if (json_object_get(facts, "seq") != nullptr)
         core->seq[node] = vector_json_number(facts, "seq");
-    if (json_object_get(facts, "dead") != NULL)
+    if (json_object_get(facts, "dead") != nullptr)
         core->dead[node] = vector_json_number(facts, "dead");
-    if (json_object_get(facts, "challenge") != NULL)
+    if (json_object_get(facts, "challenge") != nullptr)
         core->expected = (struct response){
             .node = core->id[node],
             .challenger = core->id[judge->wire.keyring.self],
@@ -136,7 +136,7 @@ static json_t *receive(struct vector_judge *judge, const json_t *digits)
     struct wire *before = malloc(sizeof(*before));
     size_t length = json_string_length(digits) / 2;
     uint8_t *bytes = malloc(length + 1); /* no byte more, for the sanitizer; and never 0 */
-    vector_json_require(before != NULL && bytes != NULL);
+    vector_json_require(before != nullptr && bytes != nullptr);
     *before = judge->wire;
     vector_json_bytes(digits, bytes, length);
     json_t *said = open_datagram(judge, (struct keyring_span){bytes, length});
@@ -200,17 +200,17 @@ json_t *vector_judge_step(struct vector_judge *judge, const json_t *step)
     const char *name;
     json_t *facts;
     json_object_foreach(json_object_get(step, "knows"), name, facts) learn(judge, name, facts);
-    if (record != NULL)
+    if (record != nullptr)
         vector_json_read_record(record, &judge->core.record);
-    if (json_object_get(step, "renews") != NULL)
+    if (json_object_get(step, "renews") != nullptr)
         judge->core.renews = json_is_true(json_object_get(step, "renews"));
-    if (digits != NULL)
+    if (digits != nullptr)
         return receive(judge, digits);
-    if (message != NULL)
+    if (message != nullptr)
         return send(judge, text_of(step, "to"), message);
-    if (will != NULL)
+    if (will != nullptr)
         return send_will(judge, text_of(step, "to"), will);
-    if (json_object_get(step, "parcel") != NULL)
+    if (json_object_get(step, "parcel") != nullptr)
         return send_parcel(judge, text_of(step, "to"), json_object_get(step, "parcel"));
     return json_object();
 }

@@ -48,7 +48,7 @@ void fixture_rekey(struct fixture *fixture, enum fixture_node node,
 struct fixture *fixture_new(void)
 {
     struct fixture *fixture = calloc(1, sizeof(*fixture));
-    require(fixture != NULL);
+    require(fixture != nullptr);
     uint8_t key[1][KEY_BYTES];
     fixture_key(1, key[0]);
     for (unsigned n = 0; n < FIXTURE_NODES; n++) {
@@ -89,8 +89,8 @@ struct datagram fixture_send(struct fixture *fixture, enum fixture_node from, en
     struct host *host = &fixture->hosts[from];
     struct message_out empty;
     memset(&empty, 0, sizeof(empty));
-    require(wire_egress(&host->wire, &host->core, (uint8_t)to, message != NULL ? message : &empty,
-                        datagrams) == 1);
+    require(wire_egress(&host->wire, &host->core, (uint8_t)to,
+                        message != nullptr ? message : &empty, datagrams) == 1);
     return datagrams[0];
 }
 

@@ -39,7 +39,7 @@ struct fixture *fixture_new(void);
 /* The node restarts: another incarnation, which nobody has confirmed. */
 void fixture_restart(struct fixture *fixture, enum fixture_node node, uint64_t incarnation);
 
-/* Makes the one datagram that `message` (NULL: an empty one) needs. */
+/* Makes the one datagram that `message` (nullptr: an empty one) needs. */
 struct datagram fixture_send(struct fixture *fixture, enum fixture_node from, enum fixture_node to,
                              const struct message_out *message);
 /* A datagram of exactly these items, under a MAC that is good. */

@@ -40,7 +40,7 @@ static bool is_accepted(struct fixture *fixture, enum fixture_node peer, bool wi
 
 static bool uses_first(struct fixture *fixture, enum fixture_node peer)
 {
-    const struct datagram datagram = fixture_send(fixture, peer, ALPHA, NULL);
+    const struct datagram datagram = fixture_send(fixture, peer, ALPHA, nullptr);
 
     return wire_used_first_key(&fixture->hosts[ALPHA].wire, (uint8_t)peer,
                                (struct keyring_span){datagram.bytes, datagram.length});
@@ -82,5 +82,5 @@ int main(void)
         cmocka_unit_test(test_a_reply_shows_the_key_in_use),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

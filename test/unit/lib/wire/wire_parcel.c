@@ -58,7 +58,7 @@ static void test_a_parcel_arrives_with_its_sender_and_contents(void **state)
 
 static void test_a_parcel_and_a_heartbeat_cannot_pass_for_each_other(void **state)
 {
-    struct datagram beat = fixture_send(*state, ALPHA, BETA, NULL);
+    struct datagram beat = fixture_send(*state, ALPHA, BETA, nullptr);
     struct datagram parcel = seal(*state, 3);
     struct message_in message;
     assert_false(wire_is_parcel(beat.bytes, beat.length));
@@ -147,5 +147,5 @@ int main(void)
         WIRE_TEST(test_a_sender_that_restarted_counts_once_it_is_confirmed),
         WIRE_TEST(test_nothing_is_sealed_for_an_unconfirmed_or_unknown_node),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -39,7 +39,7 @@ static void rotate(struct fixture *fixture, enum fixture_node node, uint8_t firs
 
 static const char *transmit(struct fixture *fixture, enum fixture_node from, enum fixture_node to)
 {
-    struct datagram datagram = fixture_send(fixture, from, to, NULL);
+    struct datagram datagram = fixture_send(fixture, from, to, nullptr);
     struct message_in message;
     enum drop drop = fixture_receive(fixture, to, &datagram, &message);
 
@@ -68,7 +68,7 @@ static void test_keys_are_rotated_node_after_node_without_a_lost_datagram(void *
 static void test_a_datagram_that_was_taken_before_is_not_taken_again_after(void **state)
 {
     struct fixture *fixture = *state;
-    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, NULL);
+    struct datagram datagram = fixture_send(fixture, ALPHA, BETA, nullptr);
     struct message_in message;
 
     assert_int_equal(fixture_receive(fixture, BETA, &datagram, &message), DROP_NONE);
@@ -179,5 +179,5 @@ int main(void)
                                         set_up, tear_down),
     };
 
-    return cmocka_run_group_tests_name("wire_reload", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("wire_reload", tests, nullptr, nullptr);
 }

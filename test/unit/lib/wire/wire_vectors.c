@@ -22,7 +22,7 @@ static json_t *load(const char *name)
     json_error_t error;
     (void)snprintf(path, sizeof(path), VECTORS "/%s", name);
     json_t *file = json_load_file(path, 0, &error);
-    if (file == NULL)
+    if (file == nullptr)
         fail_msg("%s:%d: %s", path, error.line, error.text);
     return file;
 }
@@ -78,9 +78,9 @@ static unsigned visit_all(void (*visit)(const json_t *vector, json_t *context), 
     unsigned count = 0;
     DIR *directory = opendir(VECTORS);
     assert_non_null(directory);
-    for (struct dirent *entry = readdir(directory); entry != NULL; entry = readdir(directory)) {
+    for (struct dirent *entry = readdir(directory); entry != nullptr; entry = readdir(directory)) {
         const char *dot = strrchr(entry->d_name, '.');
-        if (dot == NULL || strcmp(dot, ".json") != 0)
+        if (dot == nullptr || strcmp(dot, ".json") != 0)
             continue;
         json_t *file = load(entry->d_name);
         size_t at;
@@ -121,7 +121,7 @@ static void test_the_vectors_show_every_drop(void **state)
     json_t *labels = json_object();
     (void)visit_all(collect_labels, labels);
     for (unsigned drop = DROP_NONE + 1; drop < DROP_COUNT; drop++)
-        if (json_object_get(labels, drop_name((enum drop)drop)) == NULL)
+        if (json_object_get(labels, drop_name((enum drop)drop)) == nullptr)
             fail_msg("no vector shows %s", drop_name((enum drop)drop));
     assert_int_equal(json_object_size(labels), DROP_COUNT - 1);
     json_decref(labels);
@@ -133,5 +133,5 @@ int main(void)
         cmocka_unit_test(test_every_vector_is_judged_as_it_says),
         cmocka_unit_test(test_the_vectors_show_every_drop),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -15,7 +15,7 @@ enum import_result {
 
 struct import_file {
     const char *name; /* shown in messages; "-" for `stream` */
-    FILE *stream;     /* NULL: open the file `name` */
+    FILE *stream;     /* nullptr: open the file `name` */
 };
 
 /* Writes the configuration to `out`, and notes and errors to `err`. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
- * Evaluates the Host, Origin and Accept headers of a request. A missing header is passed as NULL.
+ * Evaluates the Host, Origin and Accept headers of a request. A missing header is passed as
+ * nullptr.
  */
 #pragma once
 

@@ -23,13 +23,13 @@ int64_t running_read_status(const char *root, long pid, const char *key, unsigne
 
 struct command_line {
     char text[64 * 1024];
-    char *words[4096]; /* point into `text`, and end with NULL */
+    char *words[4096]; /* point into `text`, and end with nullptr */
     int count;
 };
 
 void running_read_command_line(const char *root, long pid, struct command_line *ret);
 
-/* Calls `visit` for each live process that has one of the `names`, a list that ends with NULL.
+/* Calls `visit` for each live process that has one of the `names`, a list that ends with nullptr.
  * "keepalived" also stands for the other names under which that program runs. */
 typedef void running_visit_process(void *arg, long pid, const char *name);
 void running_each_process(const char *root, const char *const *names, running_visit_process *visit,

@@ -44,17 +44,17 @@ enum command_flag {
 struct invocation {
     const char *socket; /* path of the control socket */
     bool socket_is_given;
-    const char *operand; /* the first operand, or NULL */
+    const char *operand; /* the first operand, or nullptr */
     const char *const *operands;
     size_t operand_count;
     unsigned flags;            /* bits of enum command_flag */
-    const char *vip;           /* NULL: all */
+    const char *vip;           /* nullptr: all */
     int64_t wait_ms;           /* -1: do not wait */
-    const char *config;        /* NULL: the daemon's default */
-    const char *format;        /* --format; NULL: openmetrics */
-    const char *listen;        /* --listen; NULL: the default address */
-    const char *allowed_hosts; /* --allow-host, separated by commas; may be NULL */
-    const char *since;         /* NULL: all */
+    const char *config;        /* nullptr: the daemon's default */
+    const char *format;        /* --format; nullptr: openmetrics */
+    const char *listen;        /* --listen; nullptr: the default address */
+    const char *allowed_hosts; /* --allow-host, separated by commas; may be nullptr */
+    const char *since;         /* nullptr: all */
     struct cli_streams streams;
 };
 

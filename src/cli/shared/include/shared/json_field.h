@@ -10,7 +10,7 @@
 
 #define NUMBER_UNKNOWN (-1)
 
-/* Returns the string, which `map` owns, or NULL. */
+/* Returns the string, which `map` owns, or nullptr. */
 const char *json_field_text(const json_t *map, const char *key);
 const char *json_field_text_or(const json_t *map, const char *key, const char *fallback);
 /* Returns the integer, or NUMBER_UNKNOWN. */

@@ -6,7 +6,7 @@
 #include <sys/types.h>
 
 struct output {
-    FILE *stream; /* NULL if it could not be opened */
+    FILE *stream; /* nullptr if it could not be opened */
     pid_t pid;
 };
 

@@ -41,7 +41,7 @@ void table_add(struct table *table, enum colour colour, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
 /* Hides columns of a filled table so that it fits into `room` characters. `optional` lists the
- * headings of those that may go, the most useful first, and ends with NULL. */
+ * headings of those that may go, the most useful first, and ends with nullptr. */
 void table_fit(struct table *table, size_t room, const char *const optional[]);
 
 /* Prints the complete rows, with two spaces between columns and none at the end. */

@@ -18,7 +18,7 @@ struct unit_word {
 };
 
 struct unit {
-    char *properties; /* KEY=VALUE, each ended by a NUL; NULL if systemd did not answer */
+    char *properties; /* KEY=VALUE, each ended by a NUL; nullptr if systemd did not answer */
     size_t size;
 };
 
@@ -36,7 +36,7 @@ bool unit_has(const struct unit *unit, const char *key, const char *value);
 bool unit_is_up(const struct unit *unit);
 /* Returns true if systemd has generated the unit from an init script. */
 bool unit_is_init_script(const struct unit *unit);
-/* Returns the file from which a generator such as Podman's Quadlet writes the unit, or NULL. An
+/* Returns the file from which a generator such as Podman's Quadlet writes the unit, or nullptr. An
  * init script does not count, because systemctl can enable and disable it. */
 const char *unit_find_source(const struct unit *unit);
 /* Returns true if systemd has yet to start or to stop the unit, or is doing so. */
@@ -51,7 +51,8 @@ bool unit_next_word(const char **at, struct unit_word *ret);
 #define EACH_UNIT_WORD(word, list) \
     for (const char *word##_rest = (list); unit_next_word(&word##_rest, &(word));)
 
-/* Returns where the value begins if a line such as "KEY = value" assigns one to `key`, or NULL. */
+/* Returns where the value begins if a line such as "KEY = value" assigns one to `key`, or nullptr.
+ */
 const char *unit_value_of(const char *line, const char *key);
 /* Reads what a file assigns to `key` last. Returns false if the file has no such line. */
 bool unit_read_setting(const char *path, const char *key, struct unit_word *ret);

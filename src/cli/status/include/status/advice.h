@@ -24,7 +24,7 @@ struct advice_text advice_format(const char *format, ...) __attribute__((format(
  * `docker exec` before it can be pasted into a shell on the host. */
 struct advice_command {
     const char *program;
-    const char *arguments; /* or NULL, like the next two */
+    const char *arguments; /* or nullptr, like the next two */
     const char *file;      /* for -c, in place of the daemon's file */
     const char *after;     /* a shell command that must succeed first */
     bool reads_file;
@@ -82,7 +82,7 @@ struct advice_text advice_apply_changed(const struct snapshot *facts, const char
 struct advice_text advice_for_key(const struct snapshot *facts, const char *remedy);
 /* Returns "vipgossip.conf", the path given with -c, or "the VIPGOSSIP_ variables". */
 const char *advice_configuration(const struct snapshot *facts);
-/* Returns a VIP in mode quorum, if possible one that has the default lease; or NULL. */
+/* Returns a VIP in mode quorum, if possible one that has the default lease; or nullptr. */
 const struct snapshot_vip *advice_find_quorum(const struct snapshot *facts);
 /* Returns the settings that let a VIP stay on a host that stalls. */
 struct advice_text advice_for_stalls(const struct snapshot *facts);

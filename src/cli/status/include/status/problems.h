@@ -43,7 +43,7 @@ struct problems {
     json_t *critical;
     json_t *warnings;
     json_t *newest;                 /* the problem that was added last */
-    const struct snapshot_vip *vip; /* the VIP whose rules are running, or NULL */
+    const struct snapshot_vip *vip; /* the VIP whose rules are running, or nullptr */
     struct snapshot_list outages;   /* the VIPs whose outage has been reported */
     struct snapshot_list offered;   /* the free addresses that remedies have suggested */
 };
@@ -51,7 +51,7 @@ struct problems {
 /* Finds the problems. Unknown values never count as problems. Free `ret` with problems_deinit(). */
 void problems_judge(const struct snapshot *facts, struct problems *ret);
 /* Parses a status and finds its problems. `socket` is the control socket
- * that the status came from, or NULL. */
+ * that the status came from, or nullptr. */
 void problems_find(const json_t *json, const char *socket, struct problems *ret);
 
 /* Prepends `status`, `problems` (worst first), and their codes, levels and remedies. */

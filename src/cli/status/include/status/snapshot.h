@@ -119,11 +119,11 @@ struct snapshot_vip { bool is_known; STATUS_vip(SNAPSHOT_MEMBER) STATUS_pool(SNA
 struct snapshot {
     bool is_known;
     json_t *json;               /* owns the strings */
-    const char *socket;         /* the control socket that was queried, or NULL */
+    const char *socket;         /* the control socket that was queried, or nullptr */
     bool is_file_newer;         /* see snapshot_check_files() */
     struct snapshot_list changed_secrets; /* likewise */
     struct host host;           /* empty, unless strays_read_host() has read it */
-    struct advice_footnote *footnote; /* see advice.h; NULL: commands are written in full */
+    struct advice_footnote *footnote; /* see advice.h; nullptr: commands are written in full */
     struct snapshot_vip no_vip; /* returned by failed lookups */
     struct snapshot_node no_node;
     STATUS_top(SNAPSHOT_MEMBER)
@@ -133,8 +133,8 @@ struct snapshot {
 #define SNAPSHOT_EACH(type, item, array, count) \
     for (const type *(item) = (array); (item) < (array) + (count); (item)++)
 /* Skips the free addresses of pools: they have no holder by design, and nothing waits for one. */
-#define EACH_VIP(vip, of)                                                                      \
-    for (const struct snapshot_vip *(vip) = snapshot_skip_free(of, (of)->vips); (vip) != NULL; \
+#define EACH_VIP(vip, of)                                                                         \
+    for (const struct snapshot_vip *(vip) = snapshot_skip_free(of, (of)->vips); (vip) != nullptr; \
          (vip) = snapshot_skip_free(of, (vip) + 1))
 #define EACH_CONFIGURED_VIP(vip, of) \
     SNAPSHOT_EACH (struct snapshot_vip, vip, (of)->vips, (of)->vips_count)
@@ -158,19 +158,19 @@ enum snapshot_tier {
     TIER_DRAINED = 2,
 };
 
-/* The state names used in the status. The entry for an unknown state is NULL. */
+/* The state names used in the status. The entry for an unknown state is nullptr. */
 extern const char *const snapshot_vip_states[VIP_STATES];
 extern const char *const snapshot_node_states[NODE_STATES];
 
-/* Parses a copy of `json`; NULL yields an empty snapshot. Returns NULL if out of memory. */
+/* Parses a copy of `json`; nullptr yields an empty snapshot. Returns nullptr if out of memory. */
 struct snapshot *snapshot_parse(const json_t *json);
-/* Fetches the status from the daemon at `socket`. On failure returns NULL, and sets `error` as
+/* Fetches the status from the daemon at `socket`. On failure returns nullptr, and sets `error` as
  * client_query() does. */
 struct snapshot *snapshot_fetch(const char *socket, struct client_error *error);
 /* Replaces a fetched snapshot with one that has `egress_bypassing`, if the daemon replies. */
 void snapshot_add_counts(struct snapshot **snapshot);
-/* Fetches the status. Returns CLI_DONE, or prints an error, sets `ret` to NULL and returns an exit
- * code. */
+/* Fetches the status. Returns CLI_DONE, or prints an error, sets `ret` to nullptr and returns an
+ * exit code. */
 int snapshot_query(const struct invocation *invocation, struct snapshot **ret);
 void snapshot_free(struct snapshot *snapshot);
 /* Sets `is_file_newer` if the configuration file has changed since the daemon read it, and lists
@@ -178,13 +178,13 @@ void snapshot_free(struct snapshot *snapshot);
  * reported as reload_failed instead. */
 void snapshot_check_files(struct snapshot *snapshot);
 
-/* A failed lookup returns an empty entry, never NULL. `name` may be NULL. */
+/* A failed lookup returns an empty entry, never nullptr. `name` may be nullptr. */
 const struct snapshot_vip *snapshot_vip(const struct snapshot *snapshot, const char *name);
 const struct snapshot_node *snapshot_node(const struct snapshot *snapshot, const char *name);
 const struct snapshot_node *snapshot_self(const struct snapshot *snapshot);
 struct snapshot_entry snapshot_entry(const struct snapshot_map *map, const char *name);
 
-/* Returns NULL if this node has no check of that name. */
+/* Returns nullptr if this node has no check of that name. */
 const struct snapshot_check *snapshot_find_check(const struct snapshot *snapshot, const char *name);
 /* Returns the name of this node, or "this node" if it has none yet. */
 const char *snapshot_own_name(const struct snapshot *snapshot);
@@ -192,11 +192,11 @@ const char *snapshot_own_name(const struct snapshot *snapshot);
 bool snapshot_vip_is(const struct snapshot_vip *vip, const char *name);
 /* Returns true for a pool's address that no container requests and no node holds. */
 bool snapshot_is_free(const struct snapshot_vip *vip);
-/* Returns the first VIP at or after `from` that is not free, or NULL. */
+/* Returns the first VIP at or after `from` that is not free, or nullptr. */
 const struct snapshot_vip *snapshot_skip_free(const struct snapshot *snapshot,
                                               const struct snapshot_vip *from);
 /* Returns true between `migrate prepare` and `migrate finish`, while keepalived may serve the VIP,
- * or any VIP if that is NULL. */
+ * or any VIP if that is nullptr. */
 bool snapshot_is_migrating(const struct snapshot *snapshot, const struct snapshot_vip *vip);
 /* Counts the VIPs that are not free. */
 size_t snapshot_count_vips(const struct snapshot *snapshot);

@@ -29,6 +29,6 @@ void convert_to_discovery(const struct conf *conf, uint8_t self, struct discover
 /* Lists the members that discovery has accepted, for adding to the configuration. */
 void convert_members(const struct discovery *discovery, struct conf_members *ret);
 
-/* Returns the record's entry for the VIP with that id; NULL if there is none or `record` is
- * NULL. */
+/* Returns the record's entry for the VIP with that id; nullptr if there is none or `record` is
+ * nullptr. */
 const struct record_vip *find_record_vip(const struct record *record, uint32_t id);

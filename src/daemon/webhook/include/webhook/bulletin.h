@@ -47,9 +47,9 @@ struct item {
     enum item_kind kind;
     unsigned failures; /* for ITEM_FLAPPING and ITEM_STABLE */
     const struct ipc_subject *subject;
-    const char *reason;               /* may be empty */
-    const char *past_outage;          /* an outage that the previous run did not report, or NULL */
-    bool follows_crash;               /* the first item about a VIP after an unclean shutdown */
+    const char *reason;      /* may be empty */
+    const char *past_outage; /* an outage that the previous run did not report, or nullptr */
+    bool follows_crash;      /* the first item about a VIP after an unclean shutdown */
     const struct ipc_hook_call *call; /* the hook's event, if the item is one */
 };
 
@@ -65,7 +65,7 @@ struct fact {
     char peer[CONF_NAME_MAX + 1];
     char reason[IPC_REASON_MAX];
     struct conf_address
-        *addresses; /* NULL: those in the configuration, which a VIP may have left */
+        *addresses; /* nullptr: those in the configuration, which a VIP may have left */
     unsigned address_count;
 };
 
@@ -77,7 +77,7 @@ struct bulletin {
     char node[CONF_NAME_MAX + 1];
     char text[BULLETIN_TEXT_MAX];
     struct fact first;
-    struct fact *others; /* NULL if there are none, or if memory ran out */
+    struct fact *others; /* nullptr if there are none, or if memory ran out */
     size_t other_count;
 };
 

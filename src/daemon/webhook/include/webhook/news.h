@@ -43,5 +43,5 @@ void news_withdraw(struct news *news, uint64_t now_ns);
  * then sent again. */
 void news_repeat(struct news *news);
 
-/* Finds or adds a topic. Returns NULL if there is no room. */
+/* Finds or adds a topic. Returns nullptr if there is no room. */
 struct topic *news_topic(struct news *news, enum subject_kind kind, const char *name);

@@ -5,8 +5,8 @@
 #include "webhook/bulletin.h"
 
 struct payload {
-    const char *const *headers; /* ends with NULL */
-    char *body;                 /* the caller frees it; NULL if out of memory */
+    const char *const *headers; /* ends with nullptr */
+    char *body;                 /* the caller frees it; nullptr if out of memory */
 };
 
 /* `conf` supplies the cluster's name and the VIP's addresses. */

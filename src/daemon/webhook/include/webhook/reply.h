@@ -11,7 +11,7 @@ struct reply {
     bool was_reached;       /* the receiver's host responded, if only by refusing to connect */
     uint64_t retry_after_s; /* 0: not given */
     char outcome[IPC_OUTCOME_TEXT_MAX]; /* such as "HTTP 404"; safe for the log */
-    const char *remedy;                 /* a constant, or NULL */
+    const char *remedy;                 /* a constant, or nullptr */
     char body[REPLY_BODY_MAX];          /* its start, as received */
 };
 

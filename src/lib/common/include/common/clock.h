@@ -46,7 +46,7 @@ static inline struct clock_text clock_utc_text(int64_t wall_ms)
     struct tm utc;
     char date[32] = "";
 
-    if (gmtime_r(&seconds, &utc) != NULL)
+    if (gmtime_r(&seconds, &utc) != nullptr)
         (void)strftime(date, sizeof(date), "%Y-%m-%dT%H:%M:%S", &utc);
     (void)snprintf(ret.text, sizeof(ret.text), "%s.%03dZ", date, (int)(wall_ms % 1000));
     return ret;

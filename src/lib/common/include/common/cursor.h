@@ -55,11 +55,11 @@ static inline bool cursor_is_done(const struct cursor *cursor)
 /* Reads the type and the number of the next value, in any encoding. Returns CURSOR_INVALID on
  * failure. */
 struct cursor_head cursor_next(struct cursor *cursor);
-/* Consumes and returns `length` bytes, such as the body of a string. Returns NULL on failure. */
+/* Consumes and returns `length` bytes, such as the body of a string. Returns nullptr on failure. */
 const uint8_t *cursor_consume(struct cursor *cursor, uint64_t length);
 
 /* The following functions accept only the protocol's types, in their shortest form [SPEC D7]. They
- * fail, and return 0 or NULL, if the number or length is outside the range. */
+ * fail, and return 0 or nullptr, if the number or length is outside the range. */
 
 struct cursor_range {
     uint64_t min;

@@ -59,7 +59,7 @@ void conf_address_increment(struct conf_address *address);
 
 bool conf_has_vip_address(const struct conf *conf, const struct conf_address *address);
 
-/* Returns NULL for a unicast address, and otherwise a phrase such as "a multicast address". */
+/* Returns nullptr for a unicast address, and otherwise a phrase such as "a multicast address". */
 const char *conf_address_special_kind(const struct conf_address *address);
 
 bool conf_address_is_loopback(const struct conf_address *address);
@@ -67,7 +67,8 @@ bool conf_address_is_loopback(const struct conf_address *address);
 /* Returns true for fe80::/10, where the same address may be a different host on each link. */
 bool conf_address_is_link_local_v6(const struct conf_address *address);
 
-/* Returns the VIP that has the address, or NULL. If several do, prefers the one on `interface`. */
+/* Returns the VIP that has the address, or nullptr. If several do, prefers the one on `interface`.
+ */
 const struct conf_vip *conf_find_vip(const struct conf *conf, const struct conf_address *address,
                                      const char *interface);
 

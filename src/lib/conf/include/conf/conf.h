@@ -15,7 +15,7 @@
 #include "conf/query.h"
 
 /*
- * Reads the file at `path`. `self_name` is the value of -n; if NULL, VIPGOSSIP_NODE applies.
+ * Reads the file at `path`. `self_name` is the value of -n; if nullptr, VIPGOSSIP_NODE applies.
  * Returns 0, or -1 with `error` filled and `ret` untouched. May block indefinitely on a disk or a
  * pipe; launch/reader.h avoids that.
  */

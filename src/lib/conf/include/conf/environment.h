@@ -36,7 +36,7 @@ bool conf_environment_guesses_interface(void);
 void conf_environment_adapt(struct conf *conf);
 
 /* Reports the variables that are ignored or not needed, and why. `file` is the configuration file,
- * or NULL if the environment is the configuration. */
+ * or nullptr if the environment is the configuration. */
 void conf_environment_notes(const char *file, conf_noter *note, void *arg);
 
 struct conf_dropped_script {

@@ -53,8 +53,8 @@ enum image_state {
 struct image_row {
     const char *name; /* without the prefix; a trailing # matches any number */
     enum image_role role;
-    const char *why;           /* why the daemon does not need the variable, or NULL */
-    const char *replacement;   /* what to set in place of an ignored variable, or NULL */
+    const char *why;           /* why the daemon does not need the variable, or nullptr */
+    const char *replacement;   /* what to set in place of an ignored variable, or nullptr */
     const uint8_t *priorities; /* if the name identifies an image: its default for each state */
     uint8_t differing_default; /* the image's own default without a state, if that differs */
 };
@@ -78,14 +78,14 @@ const struct image_row *image_find(const char *name, size_t length);
  * place. Returns the remaining length. */
 size_t image_trim(const char **text);
 
-/* Returns the first variable from `from` on that has the role, or NULL. */
+/* Returns the first variable from `from` on that has the role, or nullptr. */
 const struct image_variable *image_next(const struct image_variable *from, enum image_role role);
 
-#define EACH_VARIABLE(one, all, role)                                               \
-    for (const struct image_variable *(one) = image_next(all, role); (one) != NULL; \
+#define EACH_VARIABLE(one, all, role)                                                  \
+    for (const struct image_variable *(one) = image_next(all, role); (one) != nullptr; \
          (one) = image_next((one)->next, role))
 
-/* Returns the last variable with the role that is not empty, or NULL. */
+/* Returns the last variable with the role that is not empty, or nullptr. */
 const struct image_variable *image_get(const struct image_variable *all, enum image_role role);
 /* Returns the text of that variable, or `otherwise`. */
 const char *image_text(const struct image_variable *all, enum image_role role,
@@ -102,7 +102,7 @@ uint8_t image_default_priority(const struct image_variable *all);
 uint8_t image_differing_priority(const struct image_variable *all);
 /* Returns the virtual router id, or 0. */
 unsigned image_router_id(const struct image_variable *all);
-/* Returns the variable that names the interface, or NULL if the route to the VIP decides. */
+/* Returns the variable that names the interface, or nullptr if the route to the VIP decides. */
 const struct image_variable *image_interface(const struct image_variable *all);
 /* Returns true if a script, a command or a port is checked. */
 bool image_checks_service(const struct image_variable *all);
@@ -116,7 +116,7 @@ struct image_check {
     enum image_role role;
     const char *name;
     const char *interval; /* in seconds, like the timeout */
-    const char *timeout;  /* NULL: the interval */
+    const char *timeout;  /* nullptr: the interval */
     const char *fall;
 };
 

@@ -24,7 +24,7 @@ enum conf_section {
 };
 
 struct conf_section_syntax {
-    const char *name; /* NULL for the top level */
+    const char *name; /* nullptr for the top level */
     enum conf_section parent;
 };
 
@@ -114,7 +114,7 @@ struct conf_keyword {
     enum conf_type type;
     unsigned flags;
     struct conf_range range;   /* limits of a number, a duration in ns, or a path's length */
-    const char *preset;        /* the default, as it would be written; NULL: zero, or computed */
+    const char *preset;        /* the default, as it would be written; nullptr: zero, or computed */
     const char *required;      /* an example of the value, if the key must be set */
     const char *variable;      /* the environment variable that takes the same value */
     unsigned hash;             /* position in the hash of the section, from 1; 0: not hashed */
@@ -122,7 +122,7 @@ struct conf_keyword {
 };
 
 extern const struct conf_section_syntax conf_sections[CONF_SECTION_COUNT];
-/* The last row has a NULL name. */
+/* The last row has a nullptr name. */
 extern const struct conf_keyword conf_keywords[];
 
 /* Returns the row of a key, which must exist. */

@@ -52,11 +52,11 @@ unsigned conf_vip_among(const struct conf *conf, uint32_t vips, const struct con
 /* Returns one bit per VIP that moves together with `vip`, itself included. */
 uint32_t conf_vip_group(const struct conf *conf, unsigned vip);
 
-/* Returns a VIP that loses its holder if the check makes every node unhealthy, or NULL. */
+/* Returns a VIP that loses its holder if the check makes every node unhealthy, or nullptr. */
 const struct conf_vip *conf_find_vip_without_fail_open(const struct conf *conf,
                                                        const struct conf_check *check);
 
-/* Returns the first VIP in mode quorum, or NULL. */
+/* Returns the first VIP in mode quorum, or nullptr. */
 const struct conf_vip *conf_find_quorum_vip(const struct conf *conf);
 /* Returns one bit per VIP that the check applies to. */
 uint32_t conf_check_vips(const struct conf *conf, const struct conf_check *check);
@@ -74,7 +74,7 @@ bool conf_pool_is_lone_prefix(const struct conf *conf, unsigned vip);
 #define CONF_LONE_PREFIX_TEXT \
     "pool \"%s\": %s is one address despite its prefix length; for more, write FIRST-LAST"
 
-/* Returns the pool that the VIP belongs to, or NULL. */
+/* Returns the pool that the VIP belongs to, or nullptr. */
 const struct conf_pool *conf_vip_pool(const struct conf *conf, const struct conf_vip *vip);
 /* Returns the name of the section that defines the VIP: its own, or its pool's. */
 const char *conf_vip_section_name(const struct conf *conf, const struct conf_vip *vip);

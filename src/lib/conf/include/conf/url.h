@@ -23,10 +23,10 @@ struct conf_url {
 /* Splits any text as [SCHEME://][CREDENTIALS@]HOST[:PORT][/PATH][?QUERY][#FRAGMENT]. */
 struct conf_url conf_url_split(const char *text);
 
-/* Splits and validates an HTTP or HTTPS URL. Returns NULL and fills `ret`, or returns what is wrong
- * with the URL, without quoting it. */
+/* Splits and validates an HTTP or HTTPS URL. Returns nullptr and fills `ret`, or returns what is
+ * wrong with the URL, without quoting it. */
 const char *conf_url_parse(const char *text, struct conf_url *ret);
 
 /* Returns why libcurl would refuse the URL or send only a part of it, with the remedy and without
- * quoting it; or NULL. Such a URL must still load, so that an upgrade never stops a daemon. */
+ * quoting it; or nullptr. Such a URL must still load, so that an upgrade never stops a daemon. */
 const char *conf_url_warning(const char *text);

@@ -34,9 +34,9 @@ void frame_advertisement(const uint8_t mac[static FRAME_MAC_BYTES], const uint8_
  * detection, to which the owner replies to all nodes [RFC 4862 5.4.2]. */
 struct frame_request {
     const uint8_t *mac;
-    const struct conf_address *sender; /* may be NULL */
+    const struct conf_address *sender; /* may be nullptr */
     const struct conf_address *target;
-    const uint8_t *to;     /* the target's MAC address, or NULL to ask all hosts */
+    const uint8_t *to;     /* the target's MAC address, or nullptr to ask all hosts */
     bool is_for_all_nodes; /* IPv6 with a sender: the IP destination is ff02::1 */
 };
 

@@ -23,7 +23,7 @@ struct host {
 int host_read(struct host *ret);
 void host_deinit(struct host *host);
 
-/* Returns a pointer to the link within `host`, or NULL. */
+/* Returns a pointer to the link within `host`, or nullptr. */
 const struct kernel_link *host_find_link(const struct host *host, unsigned ifindex);
 const struct kernel_link *host_find_link_named(const struct host *host, const char *name);
 

@@ -19,7 +19,7 @@ bool identity_host_name(char ret[static CONF_NAME_MAX + 1]);
  * (own_addresses.h). Without a usable address, the node's addresses stay unchanged. In any cluster,
  * fills in own_links once self_name is known. May be called repeatedly.
  *
- * The addresses of `former` (may be NULL) are retained while the host has all of them, because
+ * The addresses of `former` (may be nullptr) are retained while the host has all of them, because
  * peers send to them. Returns 0, IDENTITY_INCOMPLETE, or -1 with the reason in `error`.
  */
 int identity_find(struct conf *conf, const struct conf_node *former, struct conf_error *error);

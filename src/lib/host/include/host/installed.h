@@ -4,7 +4,7 @@
 
 bool installed_has_systemd(const char *root);
 
-/* Returns the path of vipgossipd.service, without `root`, or NULL. */
+/* Returns the path of vipgossipd.service, without `root`, or nullptr. */
 const char *installed_find_unit(const char *root);
 
 /* Returns true if systemctl cannot control vipgossipd, so that no remedy may advise it. */

@@ -10,7 +10,7 @@
 bool leftover_matches(const struct conf *conf, const struct host *host,
                       const struct kernel_address *found);
 
-/* Returns why the host may need that leftover, as a clause, or NULL if it does not. This assumes
+/* Returns why the host may need that leftover, as a clause, or nullptr if it does not. This assumes
  * that all leftovers are deleted together, each secondary address before its primary one. */
 const char *leftover_why_needed(const struct conf *conf, const struct host *host,
                                 const struct kernel_address *found);

@@ -17,8 +17,8 @@ struct local_route {
 /* Always false for a default route, and for the IPv6 link-local network, which every link has. */
 bool local_network_contains(const struct conf_address *network, const struct conf_address *address);
 
-/* Returns the connected route whose network contains `address`, or NULL. The longest prefix wins,
- * then the lowest metric, then the first in the list. */
+/* Returns the connected route whose network contains `address`, or nullptr. The longest prefix
+ * wins, then the lowest metric, then the first in the list. */
 const struct local_route *local_find_route(const struct conf_address *address,
                                            const struct local_route *routes, size_t count);
 

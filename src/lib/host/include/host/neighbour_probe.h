@@ -23,11 +23,11 @@ struct neighbour_probe {
     uint64_t confirming_ns;      /* when that probe was last sent; 0 once it is answered */
 };
 
-/* Sets the host to probe. If it is a new one, `mac` is its MAC address, or NULL if unknown. */
+/* Sets the host to probe. If it is a new one, `mac` is its MAC address, or nullptr if unknown. */
 void neighbour_probe_aim(struct neighbour_probe *probe, const struct conf_address *address,
                          const uint8_t *mac);
 
-/* Counts a probe, and returns its destination, or NULL for a broadcast. */
+/* Counts a probe, and returns its destination, or nullptr for a broadcast. */
 const uint8_t *neighbour_probe_next(struct neighbour_probe *probe);
 
 /* Does the same for a caller that cannot afford an unanswered probe. Some hosts ignore unicasts, so

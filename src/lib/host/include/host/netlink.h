@@ -31,7 +31,7 @@ void netlink_close(struct netlink *netlink);
 
 /*
  * Starts a request. `header` is the protocol's fixed header, such as struct rtmsg. Callers need not
- * check for errors while building: a broken or NULL request fails with -ENOMEM when it is sent.
+ * check for errors while building: a broken or nullptr request fails with -ENOMEM when it is sent.
  */
 struct nl_msg *netlink_request(int type, int flags, const void *header, size_t length);
 void netlink_put(struct nl_msg *request, int type, const void *value, size_t length);
@@ -46,10 +46,10 @@ typedef void netlink_visit(void *arg, struct nlmsghdr *message);
 struct netlink_visitor {
     netlink_visit *visit;
     void *arg;
-    void (*restart)(void *arg); /* called before a dump is repeated; may be NULL */
+    void (*restart)(void *arg); /* called before a dump is repeated; may be nullptr */
 };
 
-#define NETLINK_VISITOR(visit, arg) ((struct netlink_visitor){visit, arg, NULL})
+#define NETLINK_VISITOR(visit, arg) ((struct netlink_visitor){visit, arg, nullptr})
 
 /* Sends the request, frees it, and visits each reply. Repeats an interrupted dump
  * (NLM_F_DUMP_INTR). Returns 0, -EINTR if every attempt was interrupted, or another -errno. */
@@ -72,20 +72,20 @@ struct netlink_batch {
 void netlink_batch_begin(struct netlink_batch *batch);
 /* Appends the request, and frees it. */
 void netlink_batch_add(struct netlink_batch *batch, struct nl_msg *request);
-/* Runs the requests in order. Returns 0 or the first error. `ret_errors`, unless NULL, receives 0
- * or -errno for each request. */
+/* Runs the requests in order. Returns 0 or the first error. `ret_errors`, unless nullptr, receives
+ * 0 or -errno for each request. */
 int netlink_batch_run(struct netlink *netlink, struct netlink_batch *batch, int *ret_errors);
 
-/* A message's attributes, indexed by type. Missing ones are NULL. */
+/* A message's attributes, indexed by type. Missing ones are nullptr. */
 #define NETLINK_ATTRIBUTES 32
 struct netlink_attributes {
     struct nlattr *by_type[NETLINK_ATTRIBUTES];
 };
 /* Parses a message whose fixed header has `length` bytes. */
 struct netlink_attributes netlink_parse(struct nlmsghdr *message, size_t length);
-/* Parses a nested attribute, which may be NULL. */
+/* Parses a nested attribute, which may be nullptr. */
 struct netlink_attributes netlink_parse_nested(struct nlattr *outer);
-/* Copies the value of an attribute. Returns false if it is NULL or has another length. */
+/* Copies the value of an attribute. Returns false if it is nullptr or has another length. */
 bool netlink_get(const struct nlattr *attribute, void *ret, size_t length);
-/* Returns the value of an attribute, or 0 if it is NULL or has another length. */
+/* Returns the value of an attribute, or 0 if it is nullptr or has another length. */
 uint32_t netlink_get_u32(const struct nlattr *attribute);

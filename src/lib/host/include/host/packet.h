@@ -54,7 +54,7 @@ static inline uint32_t packet_fingerprint(uint32_t hash, const struct packet_wan
 }
 
 /* Opens a socket that receives only ARP (AF_INET) or neighbour advertisements (AF_INET6) on one
- * interface (0: on all). `wanted`, unless NULL, restricts it to addresses with these last four
+ * interface (0: on all). `wanted`, unless nullptr, restricts it to addresses with these last four
  * bytes. Returns the descriptor or -errno. */
 int packet_listen(unsigned ifindex, uint8_t family, const struct packet_wanted *wanted);
 

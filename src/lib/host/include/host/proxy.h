@@ -53,16 +53,17 @@ struct proxy_suspects {
     struct proxy_suspect hosts[PROXY_SUSPECTS_MAX];
 };
 
-/* Returns the entry for that MAC address, or NULL. */
+/* Returns the entry for that MAC address, or nullptr. */
 struct proxy_suspect *proxy_find_suspect(struct proxy_suspects *suspects, const uint8_t *mac);
 
 /* Returns a cleared entry for that MAC address, which replaces its former one or the oldest.
- * Returns NULL if that entry is too young, so that no flood of replies can cause one of probes. */
+ * Returns nullptr if that entry is too young, so that no flood of replies can cause one of probes.
+ */
 struct proxy_suspect *proxy_add_suspect(struct proxy_suspects *suspects, const uint8_t *mac,
                                         uint64_t now_ns);
 
 /* Records the frame if it is a suspect's reply for one of its samples. */
 void proxy_note_reply(struct proxy_suspects *suspects, const struct frame_binding *binding);
 
-/* True if the suspect, which may be NULL, has replied for enough samples. */
+/* True if the suspect, which may be nullptr, has replied for enough samples. */
 bool proxy_is_proven(const struct proxy_suspect *suspect);

@@ -22,7 +22,7 @@ enum rtnetlink_verb {
 struct rtnetlink_item {
     enum rtnetlink_verb verb;
     const struct conf_address *address; /* its prefix is ignored in favour of `prefix` */
-    const struct conf_address *peer;    /* of a point-to-point address, or NULL */
+    const struct conf_address *peer;    /* of a point-to-point address, or nullptr */
     uint8_t prefix;
     uint8_t scope; /* RT_SCOPE_... of a new IPv4 address */
     unsigned ifindex;

@@ -41,7 +41,7 @@ enum sender_purpose {
 struct sender_probe {
     enum sender_purpose purpose;
     const struct conf_address *target;
-    const uint8_t *to; /* a MAC address, or NULL to ask all hosts */
+    const uint8_t *to; /* a MAC address, or nullptr to ask all hosts */
 };
 
 /* Why the keeper probes for a VIP. */
@@ -56,7 +56,7 @@ enum sender_occasion {
 struct sender_vip_probe {
     enum sender_occasion occasion;
     const struct conf_address *target;
-    const uint8_t *to;           /* a MAC address, or NULL to ask all hosts */
+    const uint8_t *to;           /* a MAC address, or nullptr to ask all hosts */
     unsigned attempt;            /* of a duplicate test or verification; the first is 0 */
     bool follows_ordinary_reply; /* for a confirmation or sample */
     bool is_held;                /* this node holds the VIP */
@@ -77,7 +77,7 @@ void sender_add(struct sender *sender, const struct conf *conf, const struct ker
 struct sender sender_of_link(const struct conf *conf, const struct host *host,
                              const struct kernel_link *link);
 
-/* Returns this host's address for the ordinary form, or NULL for the anonymous form. */
+/* Returns this host's address for the ordinary form, or nullptr for the anonymous form. */
 const struct conf_address *sender_choose(const struct sender *sender, enum sender_purpose purpose,
                                          const struct conf_address *target);
 

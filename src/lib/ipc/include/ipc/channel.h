@@ -79,7 +79,7 @@ struct ipc_attachment {
     /* Keys follow the message in the same datagram, so they pass straight from one locked buffer to
      * another. A message has keys if and only if it fills the receiver's buffer. */
     struct iovec keys;
-    int *fd; /* NULL: pass no descriptor. Receives a close-on-exec descriptor, or -1 */
+    int *fd; /* nullptr: pass no descriptor. Receives a close-on-exec descriptor, or -1 */
 };
 
 /* Like ipc_send() and ipc_receive(), with an attachment. */

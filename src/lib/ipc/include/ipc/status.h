@@ -6,7 +6,7 @@
  *
  * A row is X(kind, key, ...). A missing or null value reads as shown:
  *
- *   TEXT, NAME         a string: NULL, "?"
+ *   TEXT, NAME         a string: nullptr, "?"
  *   NUMBER, REAL       a number that is not negative: -1
  *   SIGNED             an integer: 0
  *   FLAG, TRUTH        a boolean: false, TRUTH_UNKNOWN
@@ -33,7 +33,7 @@ enum ipc_wait {
     IPC_WAIT_COUNT,
 };
 
-/* Each first entry is NULL. */
+/* Each first entry is nullptr. */
 extern const char *const ipc_waits[IPC_WAIT_COUNT];
 extern const char *const ipc_links[IPC_LINK_COUNT];
 extern const char *const ipc_mac_faults[IPC_MAC_FAULT_COUNT];

@@ -104,7 +104,7 @@ struct ipc_situation {
     struct ipc_subject subjects[IPC_SUBJECTS_MAX];
 };
 
-/* Returns NULL if the subject is not listed. */
+/* Returns nullptr if the subject is not listed. */
 const struct ipc_subject *ipc_find_subject(const struct ipc_situation *situation,
                                            enum subject_kind kind, const char *name);
 

@@ -4,7 +4,7 @@
  * checker's environment each name has a prefix, so that no library acts on a variable such as
  * http_proxy or LD_PRELOAD.
  *
- * Both functions return a new list, terminated by NULL like their argument, or NULL if out of
+ * Both functions return a new list, terminated by nullptr like their argument, or nullptr if out of
  * memory.
  */
 #pragma once

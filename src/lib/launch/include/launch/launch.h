@@ -21,7 +21,7 @@ void launch_find(const char *name, char *path, size_t size);
  * the descriptor (close-on-exec) or -errno. */
 int launch_open(const char *name, char *path, size_t size);
 
-/* Returns the reason why this host cannot supervise processes, or NULL if it can. */
+/* Returns the reason why this host cannot supervise processes, or nullptr if it can. */
 const char *launch_obstacle(void);
 
 /* Forks. Returns 0 in the child, 1 in the parent after filling in `ret`, or -errno. */

@@ -23,7 +23,7 @@ struct privilege_user {
     gid_t gid;
 };
 
-/* Returns the name of a missing capability, such as "CAP_NET_ADMIN", or NULL. */
+/* Returns the name of a missing capability, such as "CAP_NET_ADMIN", or nullptr. */
 const char *privilege_missing(void);
 
 /* Returns the user for the unprivileged processes. */

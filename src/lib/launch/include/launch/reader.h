@@ -17,8 +17,8 @@
  * pipe may never get a writer. */
 #define READER_TIMEOUT_MS 10000
 
-/* Reads `file`, or the environment if `file` is NULL. `node` is the -n option or NULL. Returns 0,
- * or -1 with the reason in `error`. */
+/* Reads `file`, or the environment if `file` is nullptr. `node` is the -n option or nullptr.
+ * Returns 0, or -1 with the reason in `error`. */
 int reader_read(const char *file, const char *node, struct conf *ret, struct conf_error *error);
 
 struct reader_job {

@@ -38,8 +38,8 @@ void log_debug(const char *format, ...) __attribute__((format(printf, 1, 2)));
 #define LOG_JOURNAL_SOCKET "/run/systemd/journal/socket"
 
 struct log_field {
-    const char *name;  /* NULL ends the list */
-    const char *value; /* NULL omits the field */
+    const char *name;  /* nullptr ends the list */
+    const char *value; /* nullptr omits the field */
 };
 
 void log_open_journal(const char *path);
@@ -47,7 +47,7 @@ void log_fields(enum log_level level, const struct log_field *fields, const char
     __attribute__((format(printf, 3, 4)));
 
 /* Redirects log_error() into the buffer `text`, where each message replaces the last. This lets a
- * child pass its error to the parent. NULL restores standard error. */
+ * child pass its error to the parent. nullptr restores standard error. */
 void log_capture_errors(char *text, size_t size);
 
 /* Logs an error without a timestamp. Async-signal-safe. */

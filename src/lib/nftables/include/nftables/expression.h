@@ -47,7 +47,7 @@ void expression_compare(struct nftnl_rule *rule, uint32_t operation, const void 
 struct nftnl_expr *expression_look_up(struct nftnl_rule *rule, const char *set);
 /* Makes the rule update a set for each matching packet, using an NFT_DYNSET_OP_* operation. */
 struct nftnl_expr *expression_insert(struct nftnl_rule *rule, uint32_t operation, const char *set);
-/* Appends a verdict. `chain` is the target of NFT_GOTO, otherwise NULL. */
+/* Appends a verdict. `chain` is the target of NFT_GOTO, otherwise nullptr. */
 void expression_verdict(struct nftnl_rule *rule, int verdict, const char *chain);
 
 /* Loads a field and compares it with `value`. */

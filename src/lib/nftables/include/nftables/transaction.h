@@ -27,7 +27,7 @@ struct transaction {
     uint8_t family; /* of the messages that follow; NFPROTO_NETDEV by default */
     struct netlink_batch batch;
     struct nlmsghdr *message; /* the unfinished message at the end of the batch */
-    struct nftnl_rule *rule;  /* the unfinished rule, or NULL */
+    struct nftnl_rule *rule;  /* the unfinished rule, or nullptr */
     uint32_t sets;            /* number of sets created so far */
 };
 
@@ -61,9 +61,9 @@ void transaction_delete_rules(struct transaction *work);
 struct transaction_hook {
     uint32_t number; /* NF_NETDEV_..., NF_INET_... or NF_BR_... */
     int32_t priority;
-    const char *interface; /* only for the netdev family; otherwise NULL */
+    const char *interface; /* only for the netdev family; otherwise nullptr */
 };
-/* Adds a base chain, or a regular chain if `hook` is NULL. */
+/* Adds a base chain, or a regular chain if `hook` is nullptr. */
 void transaction_add_chain(struct transaction *work, const char *name,
                            const struct transaction_hook *hook);
 void transaction_add_nat_chain(struct transaction *work, const char *name,

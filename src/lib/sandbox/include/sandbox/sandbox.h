@@ -48,14 +48,14 @@ void sandbox_forbid_dumps(void);
  * The caller must wipe it. */
 int sandbox_lock_secret(void *bytes, size_t length);
 
-/* Maps zeroed memory that is excluded from core dumps and wiped on fork. Returns NULL on
+/* Maps zeroed memory that is excluded from core dumps and wiped on fork. Returns nullptr on
  * failure. */
 void *sandbox_map_private(size_t size);
-/* Wipes and unmaps memory from sandbox_map_private(). Accepts NULL. */
+/* Wipes and unmaps memory from sandbox_map_private(). Accepts nullptr. */
 void sandbox_unmap_private(void *bytes, size_t size);
 
 /* Forbids opening, creating and removing files, except regular files below `directory` (may be
- * NULL). Requires no_new_privs. Returns 0 or -errno; -ENOSYS or -EOPNOTSUPP without Landlock. */
+ * nullptr). Requires no_new_privs. Returns 0 or -errno; -ENOSYS or -EOPNOTSUPP without Landlock. */
 int sandbox_forbid_files(const char *directory);
 
 /* Calls sandbox_forbid_files() and tolerates failure. Logs a warning that names `process`, unless
@@ -79,8 +79,8 @@ int sandbox_filter_calls(const struct sandbox_list *list);
 int sandbox_limit_calls(const struct sandbox_list *list);
 
 /* Like sandbox_forbid_files(), but allows reading `paths` and everything below them. The list ends
- * with NULL. Missing paths are skipped. */
+ * with nullptr. Missing paths are skipped. */
 int sandbox_read_only(const char *const *paths);
 
-/* Returns the name of a system call, such as "openat", or NULL. Async-signal-safe. */
+/* Returns the name of a system call, such as "openat", or nullptr. Async-signal-safe. */
 const char *sandbox_call_name(int number);

@@ -2,7 +2,7 @@
 /*
  * executed: finds the files that a command executes, without running it: the program, its #!
  * interpreter, and whatever a shell, interpreter or wrapper is told to run. Programs that a script
- * starts cannot be known. `arguments` begins with an absolute path, and ends with NULL.
+ * starts cannot be known. `arguments` begins with an absolute path, and ends with nullptr.
  */
 #pragma once
 
@@ -10,7 +10,7 @@
 
 struct executed_file {
     const char *path;   /* absolute, unless it is a name that SCRIPT_PATH lacks */
-    const char *script; /* the script whose #! line leads to this file, or NULL */
+    const char *script; /* the script whose #! line leads to this file, or nullptr */
     bool is_runner;     /* a known shell, interpreter or wrapper */
     bool is_only_read;  /* an interpreter reads the file, which therefore need not be executable */
 };

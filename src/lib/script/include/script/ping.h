@@ -3,7 +3,7 @@
 #pragma once
 
 /* Returns true if the command, or a script that it starts by an absolute path, seems to run ping.
- * `arguments` ends with NULL. Async-signal-safe, but reading a script may block. */
+ * `arguments` ends with nullptr. Async-signal-safe, but reading a script may block. */
 bool ping_is_run_by(const char *const *arguments);
 
 /* Returns true if the text runs ping, or is one of ping's error messages. Reads no file. */

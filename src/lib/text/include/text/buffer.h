@@ -29,8 +29,8 @@ static inline const char *buffer_separator(const char *text, const char *separat
     return text[0] != '\0' ? separator : "";
 }
 
-/* Returns `text`, or NULL if it is empty. */
+/* Returns `text`, or nullptr if it is empty. */
 static inline const char *buffer_or_null(const char *text)
 {
-    return text[0] != '\0' ? text : NULL;
+    return text[0] != '\0' ? text : nullptr;
 }

@@ -18,7 +18,7 @@ struct trust_watch {
 };
 
 /* Returns for how many seconds `ca_file` has been unchanged, or the system's file if `ca_file` is
- * NULL. Certificates that were cached during that time are still valid, and parsing a large file
+ * nullptr. Certificates that were cached during that time are still valid, and parsing a large file
  * for every run of a check would be too slow. */
 unsigned trust_unchanged_s(struct trust_watch *watch, const char *ca_file, uint64_t now_ns);
 

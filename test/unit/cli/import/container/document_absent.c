@@ -24,7 +24,7 @@ static void expect_address(const char *text, bool has_note)
     assert_string_equal(hosts.confs[0], "vrrp_instance vip {\nstate BACKUP\npriority 150\n"
                                         "preempt_delay 15\nvirtual_ipaddress { 10.1.0.9 }\n}\n");
     assert_int_equal(notes.count, has_note);
-    for (const struct note *one = notes.first; one != NULL; one = one->next)
+    for (const struct note *one = notes.first; one != nullptr; one = one->next)
         assert_non_null(strstr(one->text, "built without libyaml"));
     arena_clear(&arena);
 }
@@ -50,5 +50,5 @@ int main(void)
         cmocka_unit_test(test_an_env_file_needs_no_note),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -41,13 +41,13 @@ static json_t *facts_of(const struct advice *advice)
     (void)fprintf(out, "{'node':'a','key_file':'/k','stranger_ms':9,'vips':[{'name':'v',%s}],",
                   advice->vip);
     (void)fputs("'nodes':[{'name':'a','self':true," ALIVE "}", out);
-    for (int i = 0; i < PEERS_MAX && advice->peers[i] != NULL; i++)
+    for (int i = 0; i < PEERS_MAX && advice->peers[i] != nullptr; i++)
         (void)fprintf(out, ",{'name':'%c',%s}", 'b' + i, advice->peers[i]);
     (void)fputs("]}", out);
     assert_int_equal(fclose(out), 0);
-    for (char *quote = strchr(text, '\''); quote != NULL; quote = strchr(quote, '\''))
+    for (char *quote = strchr(text, '\''); quote != nullptr; quote = strchr(quote, '\''))
         *quote = '"';
-    return json_loads(text, 0, NULL);
+    return json_loads(text, 0, nullptr);
 }
 
 static bool says(const json_t *facts, const char *words)
@@ -56,8 +56,8 @@ static bool says(const json_t *facts, const char *words)
     const json_t *remedies = json_object_get(facts, "problem_remedies");
 
     for (size_t i = 0; i < json_array_size(problems); i++)
-        if (strstr(json_string_value(json_array_get(problems, i)), words) != NULL ||
-            strstr(json_string_value(json_array_get(remedies, i)), words) != NULL)
+        if (strstr(json_string_value(json_array_get(problems, i)), words) != nullptr ||
+            strstr(json_string_value(json_array_get(remedies, i)), words) != nullptr)
             return true;
     return false;
 }
@@ -69,7 +69,7 @@ static void assert_advice(const struct advice *cases, size_t count)
         struct problems problems;
 
         assert_non_null(facts);
-        problems_find(facts, NULL, &problems);
+        problems_find(facts, nullptr, &problems);
         problems_write(&problems, facts);
         if (!says(facts, cases[i].said) || says(facts, cases[i].unsaid))
             fail_msg("case %zu: %s", i, json_dumps(facts, 0));
@@ -120,7 +120,7 @@ static void test_only_the_file_of_a_closed_cluster_lacks_a_node(void **state)
         struct problems problems;
 
         assert_int_equal(json_object_set_new(facts, "open", json_boolean(is_open)), 0);
-        problems_find(facts, NULL, &problems);
+        problems_find(facts, nullptr, &problems);
         problems_write(&problems, facts);
         assert_true(says(facts, "configuration of a differs"));
         assert_int_equal(says(facts, "lacks a node"), !is_open);
@@ -152,7 +152,7 @@ static void test_no_host_is_told_to_flush_an_address(void **state)
          "'ip "},
         {"'conflict':{}", {DEAD}, "a node that is not heard", "remove"},
         {"'answered_by':'m'", {DEAD}, "in the firewalls of both hosts", "remove"},
-        {"'conflict':{}", {NULL}, "used by a host outside the cluster", "not heard"},
+        {"'conflict':{}", {nullptr}, "used by a host outside the cluster", "not heard"},
         {HELD ",'taken_on':['b']", {ALIVE}, "unused address", "remove"},
     };
 
@@ -177,16 +177,16 @@ static void test_commands_are_printed_as_the_host_can_run_them(void **state)
         {"/x", "/s", RUN_TOOL("doctor", .file = "F"), "n1", "'vipgossip doctor -c F'"},
         {"/x", "/s", RUN_DOCTOR, "n2", "'vipgossip doctor -c /x'"},
         {"/x y", "/s", RUN_DAEMON("-t -v"), "n1", "'vipgossipd -t -v -c \"/x y\"'"},
-        {NULL, "/s", RUN_DAEMON(NULL), "n1", "'vipgossipd'"},
+        {nullptr, "/s", RUN_DAEMON(nullptr), "n1", "'vipgossipd'"},
         {"/x", "/s", RUN_TOOL("reload", .after = "a"), "n1", "'a && vipgossip reload --socket /s'"},
-        {NULL, "/s", RUN_TOOL("doctor", .needs_sudo = true), "n1",
+        {nullptr, "/s", RUN_TOOL("doctor", .needs_sudo = true), "n1",
          "'sudo vipgossip doctor --socket /s'"},
-        {NULL, "/n1/s", RUN_STATUS, "n1", "'vipgossip status --socket /n1/s'"},
-        {NULL, "/n1/s", RUN_STATUS, ADVICE_HERE, "'vipgossip status --socket /n1/s'"},
-        {NULL, "/n1/s", RUN_STATUS, "n1-b", "'vipgossip status'"},
-        {NULL, "/n1/s", RUN_STATUS, ADVICE_EACH, "'vipgossip status'"},
+        {nullptr, "/n1/s", RUN_STATUS, "n1", "'vipgossip status --socket /n1/s'"},
+        {nullptr, "/n1/s", RUN_STATUS, ADVICE_HERE, "'vipgossip status --socket /n1/s'"},
+        {nullptr, "/n1/s", RUN_STATUS, "n1-b", "'vipgossip status'"},
+        {nullptr, "/n1/s", RUN_STATUS, ADVICE_EACH, "'vipgossip status'"},
     };
-    struct snapshot *facts = snapshot_parse(NULL);
+    struct snapshot *facts = snapshot_parse(nullptr);
 
     (void)state;
     facts->node = "n1";
@@ -201,7 +201,7 @@ static void test_commands_are_printed_as_the_host_can_run_them(void **state)
 
 static void test_docker_exec_is_in_each_command_or_in_one_footnote(void **state)
 {
-    struct snapshot *facts = snapshot_parse(NULL);
+    struct snapshot *facts = snapshot_parse(nullptr);
     struct advice_footnote footnote = {0};
 
     (void)state;
@@ -249,7 +249,7 @@ static void test_a_mute_node_names_that_before_the_second_holder(void **state)
 
     (void)state;
     assert_int_equal(json_object_set_new(facts, "mute", json_true()), 0);
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     assert_non_null(
         strstr(json_string_value(json_object_get(json_array_get(problems.critical, 0), "code")),
                "cannot_send"));
@@ -323,7 +323,7 @@ static void test_a_container_is_not_told_of_systemd_or_a_file(void **state)
                              facts, json_pack("{s:b, s:b, s:{s:s}}", "environment", true,
                                               "container", true, "reload", "error", "refused")),
                          0);
-        problems_find(facts, NULL, &problems);
+        problems_find(facts, nullptr, &problems);
         problems_write(&problems, facts);
         if (!says(facts, "container") || says(facts, "systemctl") || says(facts, "journalctl") ||
             says(facts, ".conf") || says(facts, "reload"))
@@ -352,5 +352,5 @@ int main(void)
         cmocka_unit_test(test_a_mute_node_names_that_before_the_second_holder),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -82,5 +82,5 @@ int main(void)
         cmocka_unit_test(the_main_address_of_the_host_gets_no_command),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -32,14 +32,14 @@ struct problems_case {
 #define NODES SELF_NODE "," ALIVE
 
 static const struct problems_case cases[] = {
-    {"all is well", HELD, NODES, STATUS_OK, {NULL}},
+    {"all is well", HELD, NODES, STATUS_OK, {nullptr}},
     {"a holder that replied only on the link is heard again",
      "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,"
      "'reason_code':'holder_replies_on_link'}",
      NODES,
      STATUS_OK,
-     {NULL}},
-    {"nothing is known", "{}", "{}", STATUS_OK, {NULL}},
+     {nullptr}},
+    {"nothing is known", "{}", "{}", STATUS_OK, {nullptr}},
     {"a VIP that one standby reaches, and another does not",
      "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'verified_by':['c'],'"
      "unverified_by':['a']}",
@@ -86,12 +86,12 @@ static const struct problems_case cases[] = {
      "unverified_by':['a']}",
      NODES,
      STATUS_OK,
-     {NULL}},
+     {nullptr}},
     {"a fresh vacancy is a change of hands",
      "{'name':'v','holder':null,'holders':[],'since_ms':2000,'next':null}",
      NODES,
      STATUS_OK,
-     {NULL}},
+     {nullptr}},
     {"a vacancy that lasts, with nobody to take it",
      "{'name':'v','holder':null,'holders':[],'since_ms':2001,'next':null" DOWN "}",
      NODES,
@@ -118,7 +118,7 @@ static const struct problems_case cases[] = {
      "{'name':'v','holder':'b','holders':['b'],'since_ms':99999,'tier':0,'sees_majority':true}",
      NODES,
      STATUS_OK,
-     {NULL}},
+     {nullptr}},
     {"two holders",
      "{'name':'v','holder':'a','holders':['a','b'],'since_ms':9}",
      NODES,
@@ -193,7 +193,7 @@ static const struct problems_case cases[] = {
      "holder':'b','since_ms':9,'tier':0,'interface':null,'link':'missing'}",
      NODES,
      STATUS_OK,
-     {NULL}},
+     {nullptr}},
     {"in fault here and held by nobody: the vacancy behind it is not named too",
      "{'name':'v','state':'fault','holder':null,'faults':['a'],'since_ms':99999,'error':'Operation "
      "not permitted','reason':'x'" DOWN "}",
@@ -280,7 +280,7 @@ static const struct problems_case cases[] = {
      "{'name':'v','state':'claiming','holder':'b','holders':['b'],'tier':2}",
      NODES,
      STATUS_OK,
-     {NULL}},
+     {nullptr}},
     {"a dead node",
      HELD,
      SELF_NODE ",{'name':'c','state':'dead','last_heard_ms':190000,'config':'differs'}",
@@ -305,7 +305,7 @@ static const struct problems_case cases[] = {
      HELD,
      SELF_NODE ",{'name':'c','state':'alive','mac_failures':9}",
      STATUS_OK,
-     {NULL}},
+     {nullptr}},
     {"a suspect node",
      HELD,
      SELF_NODE ",{'name':'c','state':'suspect','last_heard_ms':290}",
@@ -315,8 +315,8 @@ static const struct problems_case cases[] = {
      HELD,
      SELF_NODE ",{'name':'c','state':'left','config':'differs','path':'none','mac_failures':3}",
      STATUS_OK,
-     {NULL}},
-    {"a drained node", HELD, "{'name':'b','state':'alive','drained':true}", STATUS_OK, {NULL}},
+     {nullptr}},
+    {"a drained node", HELD, "{'name':'b','state':'alive','drained':true}", STATUS_OK, {nullptr}},
     {"another configuration",
      HELD,
      SELF_NODE ",{'name':'c','state':'alive','config':'differs'}",
@@ -362,7 +362,7 @@ static const struct problems_case cases[] = {
      HELD,
      "{'name':'a','self':true,'state':'dead','config':'differs','hears_me':false}",
      STATUS_OK,
-     {NULL}},
+     {nullptr}},
     {"the worst comes first, and decides",
      HELD ",{'name':'w','holder':null,'since_ms':9999,'next':null" DOWN "}",
      SELF_NODE ",{'name':'c','state':'suspect','last_heard_ms':290}",
@@ -387,7 +387,7 @@ static void assert_problems(const struct problems_case *item, const json_t *prob
 {
     size_t expected = 0;
 
-    while (expected < PROBLEMS_MAX && item->problems[expected] != NULL)
+    while (expected < PROBLEMS_MAX && item->problems[expected] != nullptr)
         expected++;
     for (size_t i = 0; i < json_array_size(problems); i++) {
         const char *sentence = json_string_value(json_array_get(problems, i));
@@ -426,11 +426,11 @@ static void assert_advice_for_a_container(const json_t *facts)
     assert_int_equal(json_object_update_new(
                          copy, json_pack("{s:b, s:b}", "container", true, "environment", true)),
                      0);
-    problems_find(copy, NULL, &problems);
+    problems_find(copy, nullptr, &problems);
     problems_write(&problems, copy);
     remedies = json_dumps(json_object_get(copy, "problem_remedies"), 0);
     for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
-        if (strstr(remedies, absent[i]) != NULL)
+        if (strstr(remedies, absent[i]) != nullptr)
             fail_msg("a container is told: %s", remedies);
     free(remedies);
     problems_deinit(&problems);
@@ -457,7 +457,7 @@ static void test_each_fact_has_its_status_and_its_code(void **state)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         json_t *facts = facts_of(&cases[i], false);
         struct problems problems;
-        problems_find(facts, NULL, &problems);
+        problems_find(facts, nullptr, &problems);
         problems_write(&problems, facts);
         assert_problems(&cases[i], json_object_get(facts, "problem_codes"));
         assert_short_lines_with_remedies(facts);
@@ -479,12 +479,12 @@ static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet
         SELF_NODE ",{'name':'c','state':'unknown','mac_failures':0},{'name':'d','state':'alive','"
                   "path':'direct','hears_me':false}",
         STATUS_OK,
-        {NULL}};
+        {nullptr}};
     json_t *facts = facts_of(&item, true);
     struct problems problems;
     (void)state;
 
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_OK);
     assert_int_equal(json_array_size(problems.warnings), 0);
     problems_deinit(&problems);
@@ -500,7 +500,7 @@ static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(
     struct problems problems;
     (void)state;
 
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
     assert_string_equal(first(problems.warnings),
@@ -527,7 +527,7 @@ static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(voi
                        "null,'since_ms':99999}],'nodes':[" ALIVE "]}",
                        names[i]);
         facts = parse_facts(text);
-        problems_find(facts, NULL, &problems);
+        problems_find(facts, nullptr, &problems);
         assert_int_equal(problems.status, STATUS_WARNING);
         assert_int_equal(json_array_size(problems.critical), 0);
         assert_int_equal(json_array_size(problems.warnings), 1);
@@ -544,7 +544,7 @@ static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **
     struct problems problems;
 
     (void)state;
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
     assert_string_equal(
@@ -564,7 +564,7 @@ static void test_a_failing_check_is_a_warning(void **state)
     struct problems problems;
     (void)state;
 
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
     assert_string_equal(first(problems.warnings),
@@ -588,7 +588,7 @@ static void test_facts_of_another_shape_are_judged_without_harm(void **state)
     for (size_t i = 0; i < sizeof(shapes) / sizeof(shapes[0]); i++) {
         json_t *facts = parse_facts(shapes[i]);
         struct problems problems;
-        problems_find(facts, NULL, &problems);
+        problems_find(facts, nullptr, &problems);
         assert_int_equal(problems.status, STATUS_OK);
         problems_deinit(&problems);
         json_decref(facts);
@@ -612,7 +612,7 @@ static void test_two_swarms_in_one_cluster_are_a_warning(void **state)
     const char *said;
 
     (void)state;
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     said = first(problems.warnings);
     assert_non_null(said);
@@ -638,5 +638,5 @@ int main(void)
         cmocka_unit_test(test_the_numbers_are_those_of_monitoring_plugins),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

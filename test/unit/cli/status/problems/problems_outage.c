@@ -62,7 +62,7 @@ static void assert_row(struct row row)
         snapshot_text_or(row.b, ALIVE), snapshot_text_or(row.check, "'ok':true"));
     json_t *facts = parse_facts(text);
 
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     list_codes(problems.critical, "!", out);
     list_codes(problems.warnings, "", out);
     assert_int_equal(fclose(out), 0);
@@ -73,7 +73,7 @@ static void assert_row(struct row row)
 
     (void)snprintf(text, sizeof(text), "%s: %s\n", json_field_text_or(first, "text", ""),
                    json_field_text_or(first, "remedy", ""));
-    if (row.first != NULL && strstr(text, row.first) == NULL)
+    if (row.first != nullptr && strstr(text, row.first) == nullptr)
         fail_msg("%s", text);
     problems_deinit(&problems);
     json_decref(facts);
@@ -255,5 +255,5 @@ int main(void)
         cmocka_unit_test(test_a_failed_start_leads_to_the_log_of_the_units),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -15,12 +15,12 @@ struct node {
     bool has_peer;
 };
 
-/* Expects that problem alone, or none for NULL, on a node that has run for a minute. */
+/* Expects that problem alone, or none for nullptr, on a node that has run for a minute. */
 static void expect(struct node node, const char *code, const char *text)
 {
     json_t *facts = json_pack("{s:s, s:b, s:i, s:i, s:o, s:[{s:s, s:s, s:b}]}", "node", "a", "open",
                               1, "uptime_ms", 60000, "min_nodes", node.min_nodes, "join",
-                              json_loads(node.join, JSON_DECODE_ANY, NULL), "nodes", "name", "a",
+                              json_loads(node.join, JSON_DECODE_ANY, nullptr), "nodes", "name", "a",
                               "state", "alive", "self", 1);
     struct problems problems;
 
@@ -28,10 +28,10 @@ static void expect(struct node node, const char *code, const char *text)
     if (node.has_peer)
         (void)json_array_append_new(json_object_get(facts, "nodes"),
                                     json_pack("{s:s, s:s}", "name", "b", "state", "alive"));
-    problems_find(facts, NULL, &problems);
-    assert_int_equal(problems.status, code != NULL ? STATUS_WARNING : STATUS_OK);
-    assert_int_equal(json_array_size(problems.warnings), code != NULL ? 1 : 0);
-    if (code != NULL) {
+    problems_find(facts, nullptr, &problems);
+    assert_int_equal(problems.status, code != nullptr ? STATUS_WARNING : STATUS_OK);
+    assert_int_equal(json_array_size(problems.warnings), code != nullptr ? 1 : 0);
+    if (code != nullptr) {
         const json_t *problem = json_array_get(problems.warnings, 0);
 
         assert_string_equal(json_string_value(json_object_get(problem, "code")), code);
@@ -46,12 +46,14 @@ static void a_silent_list_is_a_warning_after_the_startup(void **state)
     const char *const silent = "{\"silent\": [\"10.0.0.9\"], \"silent_ms\": 10000}";
 
     (void)state;
-    expect((struct node){"{\"silent\": [\"10.0.0.9\"], \"silent_ms\": 9999}", 2, true}, NULL, "");
+    expect((struct node){"{\"silent\": [\"10.0.0.9\"], \"silent_ms\": 9999}", 2, true}, nullptr,
+           "");
     expect((struct node){silent, 2, true}, "join_unanswered", "10.0.0.9");
     expect((struct node){silent, 1, false}, "join_unanswered", "10.0.0.9");
     expect((struct node){"{\"silent_ms\": 10000}", 2, false}, "join_unanswered", "resolve");
-    expect((struct node){"{\"silent\": [\"10.0.0.9\"], \"silent_ms\": null}", 2, true}, NULL, "");
-    expect((struct node){"null", 2, true}, NULL, "");
+    expect((struct node){"{\"silent\": [\"10.0.0.9\"], \"silent_ms\": null}", 2, true}, nullptr,
+           "");
+    expect((struct node){"null", 2, true}, nullptr, "");
 }
 
 static void the_first_node_of_a_shared_list_may_be_alone_on_purpose(void **state)
@@ -60,7 +62,7 @@ static void the_first_node_of_a_shared_list_may_be_alone_on_purpose(void **state
         "{\"self\": [\"10.0.0.1\"], \"silent\": [\"10.0.0.9\"], \"silent_ms\": 10000}";
 
     (void)state;
-    expect((struct node){shared, 1, false}, NULL, "");
+    expect((struct node){shared, 1, false}, nullptr, "");
     expect((struct node){shared, 2, false}, "join_unanswered", "10.0.0.9");
 }
 
@@ -70,8 +72,8 @@ static void a_routed_vip_needs_join_unless_broadcasts_work(void **state)
 
     (void)state;
     expect((struct node){needed, 2, false}, "join_missing", "VIP web is routed");
-    expect((struct node){needed, 2, true}, NULL, "");
-    expect((struct node){needed, 1, false}, NULL, "");
+    expect((struct node){needed, 2, true}, nullptr, "");
+    expect((struct node){needed, 1, false}, nullptr, "");
 }
 
 int main(void)
@@ -82,5 +84,5 @@ int main(void)
         cmocka_unit_test(a_routed_vip_needs_join_unless_broadcasts_work),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -21,19 +21,19 @@ static void assert_said(const char *facts_text, enum status status, const char *
     char text[2048];
 
     (void)snprintf(text, sizeof(text), "%s", facts_text);
-    for (char *quote = strchr(text, '\''); quote != NULL; quote = strchr(quote, '\''))
+    for (char *quote = strchr(text, '\''); quote != nullptr; quote = strchr(quote, '\''))
         *quote = '"';
-    json_t *facts = json_loads(text, 0, NULL);
+    json_t *facts = json_loads(text, 0, nullptr);
 
     assert_non_null(facts);
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     problems_write(&problems, facts);
     assert_int_equal(problems.status, status);
     assert_int_equal(
         json_unpack(facts, "{s:[s!], s:[s!]}", "problems", &problem, "problem_remedies", &remedy),
         0);
     (void)snprintf(text, sizeof(text), "%s: %s", problem, remedy);
-    if (strstr(text, words) == NULL)
+    if (strstr(text, words) == nullptr)
         fail_msg("%s", text);
     problems_deinit(&problems);
     json_decref(facts);
@@ -239,7 +239,7 @@ static void test_outages_come_first_and_equal_problems_are_one(void **state)
             json_pack("{s:o, s:s, s:i, s:s, s:o}", "name", json_sprintf(i == 0 ? "h" : "h%d", i),
                       "holder", i < 19 ? "a" : "b", "tier", 1, "verdict", "down", "verdict_reason",
                       json_sprintf("%s is unhealthy", i < 19 ? "a" : "b")));
-    problems_find(facts, NULL, &problems);
+    problems_find(facts, nullptr, &problems);
     problems_write(&problems, facts);
     assert_int_equal(json_unpack(facts, "{s:[sss!]}", "problems", &outage, &other, &cause), 0);
     assert_int_equal(json_array_size(problems.critical), 3);
@@ -268,5 +268,5 @@ int main(void)
         cmocka_unit_test(test_outages_come_first_and_equal_problems_are_one),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

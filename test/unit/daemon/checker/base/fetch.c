@@ -31,9 +31,9 @@ int getaddrinfo(const char *name, const char *service, const struct addrinfo *hi
 
     *(void **)&real = dlsym(RTLD_NEXT, "getaddrinfo");
     if (strcmp(name, "slow.test") == 0)
-        (void)nanosleep(&slow, NULL);
+        (void)nanosleep(&slow, nullptr);
     else if (strcmp(name, "hangs.test") == 0)
-        (void)nanosleep(&hangs, NULL);
+        (void)nanosleep(&hangs, nullptr);
     return real("127.0.0.1", service, hints, ret);
 }
 
@@ -56,7 +56,7 @@ static void set_up(struct fixture *fixture)
 
 static int tear_down(struct fixture *fixture)
 {
-    uv_close((uv_handle_t *)&fixture->timer, NULL);
+    uv_close((uv_handle_t *)&fixture->timer, nullptr);
     fetcher_close(fixture->fetcher);
     (void)uv_run(&fixture->loop, UV_RUN_DEFAULT);
     fetcher_free(fixture->fetcher);
@@ -82,7 +82,7 @@ static void on_answer(void *arg, const struct fetch_reply *reply)
     assert_null(reply->error);
     assert_null(fetch_header(reply->fetch, "Swar"));
     fixture->answers++;
-    if (swarm != NULL)
+    if (swarm != nullptr)
         (void)strncpy(fixture->swarm, swarm, sizeof(fixture->swarm) - 1);
     uv_stop(&fixture->loop);
 }
@@ -144,7 +144,7 @@ static void test_a_name_that_hangs_holds_up_nobody(void **state)
         run_for(&fixture, 50);
         fetch_stop(fetch);
     }
-    ask_docker(&fixture, NULL);
+    ask_docker(&fixture, nullptr);
     assert_int_equal(fixture.answers, 1);
     assert_int_equal(tear_down(&fixture), 0);
     assert_in_range((uv_hrtime() - begin) / 1000000, 0, HANGS_S * 1000 - 500);
@@ -173,5 +173,5 @@ int main(void)
         cmocka_unit_test(test_a_name_that_hangs_holds_up_nobody),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -21,12 +21,12 @@
 #define NEW(state)              NEW_TIMES(state, 0)
 #define NEW_TIMES(state, times) {"/_ping", 200, VERSION "\r\nSwarm: " state, "OK", times}
 /* GET /nodes where the node is no manager. */
-#define NO_MANAGER(why, times) {"/nodes", 503, NULL, "{\"message\":\"" why "\"}", times}
-#define NO_NODES               {"/nodes", 200, NULL, "[]", 0}
+#define NO_MANAGER(why, times) {"/nodes", 503, nullptr, "{\"message\":\"" why "\"}", times}
+#define NO_NODES               {"/nodes", 200, nullptr, "[]", 0}
 #define INFO(state, more)      INFO_TIMES(state, more, 0)
 #define INFO_ONCE(state, more) INFO_TIMES(state, more, 1)
 #define INFO_TIMES(state, more, times) \
-    {"/info", 200, NULL, "{\"Swarm\":{\"LocalNodeState\":\"" state "\"" more "}}", times}
+    {"/info", 200, nullptr, "{\"Swarm\":{\"LocalNodeState\":\"" state "\"" more "}}", times}
 #define MANAGER        ",\"ControlAvailable\":true"
 #define BECAUSE(error) ",\"Error\":\"" error "\""
 
@@ -96,18 +96,18 @@ static const struct engine_case sentences[] = {
     {{NEW("error"), INFO("error", BECAUSE("certificate has expired"))},
      IPC_OUTCOME_FAILED,
      "this node's swarm state is \"error\": certificate has expired"},
-    {{{"/_ping", 500, NULL, "", 0}},
+    {{{"/_ping", 500, nullptr, "", 0}},
      IPC_OUTCOME_FAILED,
      "Docker replied to /_ping with HTTP status 500"},
-    {{OLD, {"/info", 503, NULL, "", 0}}, IPC_OUTCOME_FAILED, "/info: HTTP status 503"},
-    {{NEW("active/manager"), {"/info", 503, NULL, "", 0}},
+    {{OLD, {"/info", 503, nullptr, "", 0}}, IPC_OUTCOME_FAILED, "/info: HTTP status 503"},
+    {{NEW("active/manager"), {"/info", 503, nullptr, "", 0}},
      IPC_OUTCOME_OK,
      "swarm active; /info: HTTP status 503"},
-    {{OLD, {"/info", 200, NULL, "[1, {", 0}}, IPC_OUTCOME_FAILED, "malformed reply to /info"},
-    {{OLD, {"/info", 200, NULL, "{\"Swarm\":{}}", 0}},
+    {{OLD, {"/info", 200, nullptr, "[1, {", 0}}, IPC_OUTCOME_FAILED, "malformed reply to /info"},
+    {{OLD, {"/info", 200, nullptr, "{\"Swarm\":{}}", 0}},
      IPC_OUTCOME_FAILED,
      "malformed reply to /info"},
-    {{OLD, {"/info", 200, NULL, "{\"Swarm\":{\"LocalNodeState\":7}}", 0}},
+    {{OLD, {"/info", 200, nullptr, "{\"Swarm\":{\"LocalNodeState\":7}}", 0}},
      IPC_OUTCOME_FAILED,
      "malformed reply to /info"},
 };
@@ -116,7 +116,7 @@ static const struct engine_case sentences[] = {
 static void answer_for_nodes(struct fake_docker *docker)
 {
     for (unsigned i = 0; i < FAKE_DOCKER_PATHS; i++) {
-        if (docker->answers[i].path == NULL) {
+        if (docker->answers[i].path == nullptr) {
             docker->answers[i] = (struct fake_answer)NO_MANAGER("no manager", 0);
             return;
         }
@@ -194,7 +194,7 @@ static void test_info_that_does_not_come_counts_where_it_says_something(void **s
         {{OLD, INFO_ONCE("active", MANAGER)},
          IPC_OUTCOME_UNKNOWN,
          "swarm manager is up, but /info timed out after 200 ms"},
-        {{OLD, INFO_ONCE("active", MANAGER), {"/info", 500, NULL, "", 0}},
+        {{OLD, INFO_ONCE("active", MANAGER), {"/info", 500, nullptr, "", 0}},
          IPC_OUTCOME_UNKNOWN,
          "swarm manager is up; /info: HTTP status 500"},
     };
@@ -221,7 +221,7 @@ static void test_info_that_does_not_come_counts_where_it_says_something(void **s
 #define LISTED(id, index, word)                        \
     "{\"ID\":\"" id "\",\"Version\":{\"Index\":" index \
     "},\"Spec\":{\"Role\":\"worker\",\"Availability\":\"" word "\"}}"
-#define NODES(list) {"/nodes", 200, NULL, "[" list "]", 0}
+#define NODES(list) {"/nodes", 200, nullptr, "[" list "]", 0}
 #define OLD_MANAGER OLD, INFO("active", MANAGER NODE_ID)
 
 static struct ipc_swarm said_of_swarm(const struct fake_answer *answers, unsigned count,
@@ -278,8 +278,8 @@ static void test_what_is_not_known_is_not_said(void **state)
     const struct fake_answer manager = INFO("active", MANAGER NODE_ID);
     const struct fake_answer leaderless = INFO("active", MANAGER NODE_ID BECAUSE(NO_LEADER));
     const struct fake_answer stale = NODES(LISTED("bbb", "31", "drain"));
-    const struct fake_answer broken = {"/nodes", 500, NULL, "", 0};
-    const struct fake_answer odd = {"/nodes", 200, NULL, "{}", 0};
+    const struct fake_answer broken = {"/nodes", 500, nullptr, "", 0};
+    const struct fake_answer odd = {"/nodes", 200, nullptr, "{}", 0};
     const struct ipc_swarm swarms[] = {
         SAID("swarm active, worker", old, worker),
         SAID("swarm active, " NO_LEADER, old, leaderless, stale),
@@ -425,7 +425,7 @@ static void test_an_info_without_end_is_named(void **state)
 
         fake_docker_init(&docker);
         memcpy(docker.answers, cases[i].answers, sizeof(docker.answers));
-        docker.answers[1] = (struct fake_answer){"/info", 200, NULL, body, 0};
+        docker.answers[1] = (struct fake_answer){"/info", 200, nullptr, body, 0};
         fake_docker_serve(&docker);
         run = run_against(&docker);
         start(run);
@@ -493,5 +493,5 @@ int main(void)
         cmocka_unit_test(test_what_no_checker_says_of_a_swarm_is_not_valid),
     };
 
-    return cmocka_run_group_tests_name("checker_docker", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("checker_docker", tests, nullptr, nullptr);
 }

@@ -511,5 +511,5 @@ int main(void)
         TEST(test_an_exit_after_ctrl_c_is_no_failure),
     };
 
-    return cmocka_run_group_tests_name("checker_survey", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("checker_survey", tests, nullptr, nullptr);
 }

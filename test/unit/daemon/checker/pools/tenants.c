@@ -60,7 +60,7 @@ static void test_a_label_from_the_image_does_not_count(void **state)
         {"{'Config':{'Labels':{" AT_V4 "}}}", "inherited[vipgossip.address] no-address[]"},
         {"{'Config':{'Labels':{'a':'b'" PORT_80 "}}}", "inherited[vipgossip.ports]"},
         {"{'Config':{'Labels':{'vipgossip.address':'10.0.0.2'}}}", "web! 80>80 172.17.0.2"},
-        {NULL, ""},
+        {nullptr, ""},
     };
     struct host *host = *state;
 
@@ -140,7 +140,7 @@ static void test_a_restart_that_no_event_tells_of_makes_a_new_replica(void **sta
     set(entry, "'NetworkSettings':{'Networks':{'overlay':{'Gateway':'','EndpointID':'1'}}}");
     list(host);
     EXPECT(V4, "web! 80>80 172.18.0.5");
-    host->replies[CONTAINER_GATEWAY] = NULL;
+    host->replies[CONTAINER_GATEWAY] = nullptr;
     set(entry, "'NetworkSettings':{'Networks':{'overlay':{'Gateway':'','EndpointID':'2'}}}");
     const uint64_t id = host->of[V4].mapping.replicas[0].id;
 
@@ -157,7 +157,7 @@ static void test_podman_is_asked_for_the_health_but_not_forever(void **state)
 {
     struct host *host = *state;
 
-    host->replies[CONTAINER_DETAILS] = NULL;
+    host->replies[CONTAINER_DETAILS] = nullptr;
     set(add(host, "a", AT_V4), "'Status':''");
     list(host);
     EXPECT(V4, "a");
@@ -346,5 +346,5 @@ int main(void)
         TEST(test_a_label_that_only_the_swarm_service_has_is_a_mistake),
     };
 
-    return cmocka_run_group_tests_name("checker_tenants", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("checker_tenants", tests, nullptr, nullptr);
 }

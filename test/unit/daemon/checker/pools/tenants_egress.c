@@ -141,5 +141,5 @@ int main(void)
         TEST(test_a_container_without_ipv6_needs_only_its_ipv4_address),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

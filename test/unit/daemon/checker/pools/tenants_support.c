@@ -9,9 +9,9 @@ json_t *parse(const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
-    for (char *quote = strchr(text, '\''); quote != NULL; quote = strchr(quote, '\''))
+    for (char *quote = strchr(text, '\''); quote != nullptr; quote = strchr(quote, '\''))
         *quote = '"';
-    json_t *json = json_loads(text, 0, NULL);
+    json_t *json = json_loads(text, 0, nullptr);
 
     assert_non_null(json);
     return json;
@@ -85,8 +85,9 @@ void settle(struct host *host, uint64_t wait_ms)
     host->now_ns += wait_ms * NS_PER_MS;
     for (unsigned fact = 0; fact < CONTAINER_FACTS; fact++) {
         derive(host);
-        for (const struct container *each = host->containers.first; each != NULL; each = each->next)
-            if ((container_due_facts(each) >> fact & 1) != 0 && host->replies[fact] != NULL)
+        for (const struct container *each = host->containers.first; each != nullptr;
+             each = each->next)
+            if ((container_due_facts(each) >> fact & 1) != 0 && host->replies[fact] != nullptr)
                 look_up(host, each, (enum container_fact)fact);
     }
     derive(host);
@@ -102,8 +103,8 @@ void emit(struct host *host, const char *id, const char *action)
 {
     json_t *event = parse("{'Type':'%s','Action':'%s','Actor':{'ID':'%s','Attributes':"
                           "{'signal':'15','exitCode':'%d','container':'%s','name':'bridge'}}}",
-                          strstr(action, "connect") != NULL ? "network" : "container", action, id,
-                          host->exit_code, id);
+                          strstr(action, "connect") != nullptr ? "network" : "container", action,
+                          id, host->exit_code, id);
 
     assert_true(containers_apply_event(&host->containers, event, ++host->now_ns));
     json_decref(event);
@@ -182,7 +183,7 @@ int set_up(void **state)
     static const char *const names[] = {"10.0.0.1", "10.0.0.2", "fd00::1", "10.0.0.9"};
     struct host *host = calloc(1, sizeof(*host));
 
-    if (host == NULL)
+    if (host == nullptr)
         return -1;
     for (unsigned vip = 0; vip <= PLAIN; vip++) {
         (void)snprintf(host->conf.vips[vip].name, CONF_NAME_MAX, "%s", names[vip]);

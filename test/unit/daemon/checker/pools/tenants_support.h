@@ -36,7 +36,7 @@ struct host {
     struct conf conf;
     struct containers containers;
     json_t *list;
-    const char *replies[CONTAINER_FACTS]; /* NULL: no reply yet */
+    const char *replies[CONTAINER_FACTS]; /* nullptr: no reply yet */
     long status;                          /* of the replies about images */
     unsigned lookups[CONTAINER_FACTS];
     uint64_t now_ns;

@@ -176,5 +176,5 @@ int main(void)
         cmocka_unit_test(test_the_end_of_a_notify_script_is_not_reported_as_a_hook_result),
     };
 
-    return cmocka_run_group_tests_name("checker_hook", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("checker_hook", tests, nullptr, nullptr);
 }

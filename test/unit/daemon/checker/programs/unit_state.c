@@ -115,5 +115,5 @@ int main(void)
         cmocka_unit_test(test_restarts_between_steady_runs_are_no_crash_loop),
         cmocka_unit_test(test_a_crash_loop_lasts_until_a_steady_run),
     };
-    return cmocka_run_group_tests_name("checker_unit_state", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("checker_unit_state", tests, nullptr, nullptr);
 }

@@ -74,7 +74,7 @@ static int set_up(void **state)
     struct lab *lab = calloc(1, sizeof(*lab));
 
     *state = lab;
-    if (lab == NULL || socketpair(AF_UNIX, SOCK_SEQPACKET, 0, lab->fds) < 0 ||
+    if (lab == nullptr || socketpair(AF_UNIX, SOCK_SEQPACKET, 0, lab->fds) < 0 ||
         uv_loop_init(&lab->loop) < 0)
         return -1;
     lab->link.changed = on_changed;
@@ -270,5 +270,5 @@ int main(void)
         cmocka_unit_test(test_conntrack_entries_are_kept_only_if_they_follow_the_mapping),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

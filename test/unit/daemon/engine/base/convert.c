@@ -174,5 +174,5 @@ int main(void)
         cmocka_unit_test(test_keyring_gets_names_and_keys),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -64,5 +64,5 @@ int main(void)
         cmocka_unit_test(test_nodes_that_fail_in_turn_are_one_incident),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

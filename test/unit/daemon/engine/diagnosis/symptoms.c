@@ -183,5 +183,5 @@ int main(void)
         cmocka_unit_test(test_returns_add_up_after_crashes_and_not_after_drains),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -74,5 +74,5 @@ int main(void)
         cmocka_unit_test(test_every_cause_has_a_phrase),
         cmocka_unit_test(test_long_names_are_cut_to_fit),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -61,8 +61,8 @@ static void test_vips_are_ordered_by_when_this_node_last_held_them(void **state)
     struct earlier_runs runs = {.conf = &conf, .self = 1};
     struct event events[3];
 
-    store(&runs, move("web", NULL, "b"), 900);
-    store(&runs, move("db", NULL, "b"), 900);
+    store(&runs, move("web", nullptr, "b"), 900);
+    store(&runs, move("db", nullptr, "b"), 900);
     store(&runs, move("db", "b", "a"), 800);
     read_all(&runs, events);
     assert_true(events[0].recall.held > events[1].recall.held && events[1].recall.held > 0);
@@ -80,8 +80,8 @@ static void test_a_vip_that_another_node_got_was_not_held_to_the_end(void **stat
     struct earlier_runs runs = {.conf = &conf, .self = 1};
     struct event events[3];
 
-    store(&runs, move("web", NULL, "b"), 900);
-    store(&runs, move("web", NULL, "a"), 800); /* removed and added again */
+    store(&runs, move("web", nullptr, "b"), 900);
+    store(&runs, move("web", nullptr, "a"), 800); /* removed and added again */
     store(&runs, move("db", "a", "b"), 700);
     store(&runs, move("db", "b", "a"), 600);
     read_all(&runs, events);
@@ -94,5 +94,5 @@ int main(void)
         cmocka_unit_test(test_vips_are_ordered_by_when_this_node_last_held_them),
         cmocka_unit_test(test_a_vip_that_another_node_got_was_not_held_to_the_end),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

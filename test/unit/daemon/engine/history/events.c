@@ -262,7 +262,7 @@ static unsigned list(const struct events *events, unsigned ret[static 16])
         const char *time = value_of(&unpacked.data, "time", text);
 
         if (count < 16) {
-            ret[count] = (unsigned)strtoul(time + strlen("1970-01-01T00:00:00."), NULL, 10);
+            ret[count] = (unsigned)strtoul(time + strlen("1970-01-01T00:00:00."), nullptr, 10);
         }
         count++;
     }
@@ -423,7 +423,7 @@ static void test_maps_and_arrays_count_themselves_in_the_shortest_form(void **st
         pack_key_array(&pack, "a");
         for (size_t n = 0; n < counts[i]; n++) {
             (void)msgpack_pack_nil(&packer);
-            pack_text(&pack, NULL);
+            pack_text(&pack, nullptr);
         }
         pack_end(&pack);
         pack_end(&pack);
@@ -454,5 +454,5 @@ int main(void)
         cmocka_unit_test(test_the_daemon_has_events_of_its_own),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

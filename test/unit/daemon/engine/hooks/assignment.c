@@ -86,13 +86,13 @@ static struct holder settled_holder(uint8_t live, uint8_t silent)
 
 static void test_an_ordinary_hook_is_not_called_again_whatever_happens(void **state)
 {
-    const struct ipc_hook_result *const results[] = {&done, &crashed, NULL};
+    const struct ipc_hook_result *const results[] = {&done, &crashed, nullptr};
 
     (void)state;
     for (size_t i = 0; i < sizeof(results) / sizeof(results[0]); i++) {
         struct holder holder = new_holder(2, 0);
 
-        if (results[i] != NULL)
+        if (results[i] != nullptr)
             end_call(&holder, results[i]);
         assignment_recheck(&holder.assignment, true);
         assert_int_equal(next_call_s(&holder), NEVER_S);
@@ -218,7 +218,7 @@ static void test_a_failed_lookup_is_no_failed_move(void **state)
         for (unsigned failures = 1; failures < 8; failures++) {
             (void)pause_after(&holder, results[i]);
             assert_null(assignment_move_error(&holder.assignment));
-            assert_int_equal(assignment_lookup_error(&holder.assignment) != NULL, failures >= 5);
+            assert_int_equal(assignment_lookup_error(&holder.assignment) != nullptr, failures >= 5);
         }
         end_call(&holder, &misplaced);
         assert_non_null(assignment_move_error(&holder.assignment));
@@ -361,5 +361,5 @@ int main(void)
         cmocka_unit_test(test_a_former_holder_knows_that_the_vip_needs_an_assignment),
     };
 
-    return cmocka_run_group_tests_name("engine_assignment", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("engine_assignment", tests, nullptr, nullptr);
 }

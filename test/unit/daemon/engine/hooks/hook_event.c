@@ -28,15 +28,15 @@ static void test_each_change_is_the_event_that_is_documented(void **state)
 {
     static const struct {
         struct change change;
-        const char *event; /* NULL: none */
+        const char *event; /* nullptr: none */
         const char *state;
     } cases[] = {
         {{.type = CHANGE_VIP, .from = VIP_CLAIMING, .to = VIP_HOLDING}, "holding", "holding"},
         {{.type = CHANGE_VIP, .from = VIP_RELEASING, .to = VIP_STANDBY}, "standby", "standby"},
         {{.type = CHANGE_VIP, .from = VIP_FAULT, .to = VIP_STANDBY}, "standby", "standby"},
-        {{.type = CHANGE_VIP, .from = VIP_CLAIMING, .to = VIP_STANDBY}, NULL, NULL},
-        {{.type = CHANGE_VIP, .from = VIP_STANDBY, .to = VIP_CLAIMING}, NULL, NULL},
-        {{.type = CHANGE_VIP, .from = VIP_HOLDING, .to = VIP_RELEASING}, NULL, NULL},
+        {{.type = CHANGE_VIP, .from = VIP_CLAIMING, .to = VIP_STANDBY}, nullptr, nullptr},
+        {{.type = CHANGE_VIP, .from = VIP_STANDBY, .to = VIP_CLAIMING}, nullptr, nullptr},
+        {{.type = CHANGE_VIP, .from = VIP_HOLDING, .to = VIP_RELEASING}, nullptr, nullptr},
         {{.type = CHANGE_VIP, .from = VIP_CLAIMING, .to = VIP_FAULT}, "fault", "fault"},
         {{.type = CHANGE_SPLIT_BRAIN, .from = NODE_NONE, .to = 1}, "conflict", "holding"},
         {{.type = CHANGE_SPLIT_BRAIN, .from = 1, .to = NODE_NONE}, "reassert", "holding"},
@@ -46,8 +46,8 @@ static void test_each_change_is_the_event_that_is_documented(void **state)
         {{.type = CHANGE_CONFLICT, .reason = REASON_UNHEARD_GONE}, "reassert", "holding"},
         {{.type = CHANGE_CHECK, .vip = VIP_NONE, .to = CHECK_FAILED}, "health", "failed"},
         {{.type = CHANGE_CHECK, .vip = VIP_NONE, .to = CHECK_OK}, "health", "ok"},
-        {{.type = CHANGE_MEMBER, .to = MEMBER_DEAD}, NULL, NULL},
-        {{.type = CHANGE_HOLDER, .from = 0, .to = 1}, NULL, NULL},
+        {{.type = CHANGE_MEMBER, .to = MEMBER_DEAD}, nullptr, nullptr},
+        {{.type = CHANGE_HOLDER, .from = 0, .to = 1}, nullptr, nullptr},
     };
 
     (void)state;
@@ -55,8 +55,8 @@ static void test_each_change_is_the_event_that_is_documented(void **state)
         struct ipc_hook_call *call = hook_event_of_change(&cases[i].change, &conf, 1, "because");
         bool is_check = cases[i].change.type == CHANGE_CHECK;
 
-        assert_int_equal(call != NULL, cases[i].event != NULL);
-        if (call != NULL) {
+        assert_int_equal(call != nullptr, cases[i].event != nullptr);
+        if (call != nullptr) {
             assert_string_equal(ipc_hook_event_name((enum ipc_hook_event)call->event),
                                 cases[i].event);
             assert_string_equal(call->state, cases[i].state);
@@ -140,5 +140,5 @@ int main(void)
         cmocka_unit_test(test_news_of_another_shape_are_not_valid),
     };
 
-    return cmocka_run_group_tests_name("engine_hook_event", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("engine_hook_event", tests, nullptr, nullptr);
 }

@@ -94,5 +94,5 @@ int main(void)
         cmocka_unit_test(test_a_forgotten_node_is_lost_only_if_it_died),
         cmocka_unit_test(test_the_oldest_absence_makes_room),
     };
-    return cmocka_run_group_tests_name("engine_absences", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("engine_absences", tests, nullptr, nullptr);
 }

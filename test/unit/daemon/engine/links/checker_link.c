@@ -23,7 +23,7 @@ static int set_up(void **state)
     struct bench *bench = calloc(1, sizeof *bench);
 
     *state = bench;
-    if (bench == NULL)
+    if (bench == nullptr)
         return -1;
     bench->link.alive_fd = ipc_alive_open();
     return bench->link.alive_fd < 0 ? -1 : 0;
@@ -98,5 +98,5 @@ int main(void)
                                         tear_down),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -54,7 +54,7 @@ static void on_invalid(void *arg)
 static int set_up(void **state)
 {
     struct pair *pair = calloc(1, sizeof *pair);
-    const struct connections_link_handlers handlers = {on_report, on_parcel, NULL, on_invalid,
+    const struct connections_link_handlers handlers = {on_report, on_parcel, nullptr, on_invalid,
                                                        pair};
     int fds[2];
 
@@ -275,5 +275,5 @@ int main(void)
         LINK_TEST(test_an_order_is_repeated_for_another_interface),
         LINK_TEST(test_parcels_travel_both_ways),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -54,7 +54,7 @@ static const char *drain(struct server *server, const struct control_request *re
     }
     server->drained = request->type == REQUEST_DRAIN;
     (void)snprintf(server->drained_name, sizeof server->drained_name, "%s", request->name);
-    return NULL;
+    return nullptr;
 }
 
 static void on_request(void *arg, const struct control_request *request, struct pack *pack)
@@ -184,11 +184,11 @@ static void test_an_order_to_drain_reaches_the_source_or_is_answered_with_its_re
         const char *name;
         bool drained;
         const char *refusal;
-    } cases[] = {{"drain\n", "", true, NULL},
-                 {"drain web\n", "web", true, NULL},
-                 {"undrain\n", "", false, NULL},
-                 {"undrain web\n", "web", false, NULL},
-                 {"drain unknown\n", NULL, false, "there is none"}};
+    } cases[] = {{"drain\n", "", true, nullptr},
+                 {"drain web\n", "web", true, nullptr},
+                 {"undrain\n", "", false, nullptr},
+                 {"undrain web\n", "web", false, nullptr},
+                 {"drain unknown\n", nullptr, false, "there is none"}};
 
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -203,7 +203,7 @@ static void test_an_order_to_drain_reaches_the_source_or_is_answered_with_its_re
         ask(fd, cases[i].request);
         (void)read_answer(&server, fd, bytes, sizeof bytes, &ended);
         assert_true(ended);
-        if (cases[i].refusal == NULL) {
+        if (cases[i].refusal == nullptr) {
             assert_int_equal((uint8_t)bytes[0], 0x80); /* an empty map */
             assert_int_equal(server.drained, cases[i].drained);
             assert_string_equal(server.drained_name, cases[i].name);
@@ -590,5 +590,5 @@ int main(void)
         cmocka_unit_test(test_an_ending_server_gives_up_on_a_silent_client),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

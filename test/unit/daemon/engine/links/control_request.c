@@ -85,5 +85,5 @@ int main(void)
         cmocka_unit_test(test_a_nul_is_no_end_of_a_line),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -646,5 +646,5 @@ int main(void)
         cmocka_unit_test(test_nonsense_from_the_keeper_ends_the_link),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

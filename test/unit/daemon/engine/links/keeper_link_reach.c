@@ -74,5 +74,5 @@ int main(void)
         cmocka_unit_test(test_a_mac_comes_with_the_link_that_heartbeats_bypass),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

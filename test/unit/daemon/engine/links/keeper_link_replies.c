@@ -82,5 +82,5 @@ int main(void)
         cmocka_unit_test(test_a_retry_after_a_failure_needs_its_own_reply),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

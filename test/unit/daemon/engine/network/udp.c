@@ -253,7 +253,7 @@ static void test_the_loop_goes_on_after_a_closed_port(void **state)
 
 static void test_every_path_carries_every_datagram(void **state)
 {
-    const struct udp_handlers handlers = {on_datagram, on_unreachable, NULL};
+    const struct udp_handlers handlers = {on_datagram, on_unreachable, nullptr};
     struct node one;
     struct node two;
     struct datagram datagram;
@@ -287,7 +287,7 @@ static void test_every_path_carries_every_datagram(void **state)
 
 static void test_an_address_that_is_not_here_is_waited_for(void **state)
 {
-    const struct udp_handlers handlers = {on_datagram, on_unreachable, NULL};
+    const struct udp_handlers handlers = {on_datagram, on_unreachable, nullptr};
     struct node node;
     struct datagram datagram;
 
@@ -351,7 +351,7 @@ static void test_nobody_else_gets_the_port(void **state)
 /* In a namespace: the last one. */
 static void test_hosts_that_do_not_answer_cost_the_others_nothing(void **state)
 {
-    const struct udp_handlers handlers = {on_datagram, on_unreachable, NULL};
+    const struct udp_handlers handlers = {on_datagram, on_unreachable, nullptr};
     struct node one;
     struct node two;
     struct datagram datagram;
@@ -405,5 +405,5 @@ int main(void)
         cmocka_unit_test(test_hosts_that_do_not_answer_cost_the_others_nothing),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

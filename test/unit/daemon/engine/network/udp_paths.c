@@ -18,13 +18,14 @@ static void add_node(struct conf *conf, const char *addresses)
 {
     struct conf_node *node = &conf->nodes[conf->node_count++];
     char copy[TEXT_MAX];
-    char *rest = NULL;
+    char *rest = nullptr;
 
     (void)snprintf(copy, sizeof copy, "%s", addresses);
-    for (char *word = strtok_r(copy, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
+    for (char *word = strtok_r(copy, " ", &rest); word != nullptr;
+         word = strtok_r(nullptr, " ", &rest)) {
         struct conf_address *address = &node->addresses[node->address_count++];
 
-        address->family = strchr(word, ':') != NULL ? AF_INET6 : AF_INET;
+        address->family = strchr(word, ':') != nullptr ? AF_INET6 : AF_INET;
         address->prefix = address->family == AF_INET ? 32 : 128;
         assert_int_equal(inet_pton(address->family, word, address->bytes), 1);
     }
@@ -189,5 +190,5 @@ int main(void)
         cmocka_unit_test(test_most_addresses_on_both_sides_fit),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

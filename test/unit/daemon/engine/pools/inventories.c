@@ -199,5 +199,5 @@ int main(void)
                                         tear_down),
         cmocka_unit_test(test_only_a_mistake_of_a_container_explains_missing_tasks),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -209,14 +209,14 @@ static const msgpack_object *find(const msgpack_object *map, const char *key)
             return &pair->val;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const msgpack_object *must_find(const msgpack_object *map, const char *key)
 {
     const msgpack_object *value = find(map, key);
 
-    if (value == NULL) {
+    if (value == nullptr) {
         fail_msg("there is no %s", key);
         abort(); /* for the compiler, which does not know that the line before never returns */
     }
@@ -238,7 +238,7 @@ static void assert_value(const msgpack_object *map, const char *key, const char 
     const msgpack_object *value = find(map, key);
     char text[256];
 
-    if (value == NULL) {
+    if (value == nullptr) {
         fail_msg("no key %s", key);
         return;
     }
@@ -277,16 +277,16 @@ static unsigned check_row(const char *row, const msgpack_object *map)
     const char *end = strchr(row + 1, '|');
     unsigned count = 0;
 
-    for (const char *open = strchr(row, '`'); open != NULL && open < end;
+    for (const char *open = strchr(row, '`'); open != nullptr && open < end;
          open = strchr(open + 1, '`')) {
         const char *close = strchr(open + 1, '`');
         char name[64];
 
         (void)snprintf(name, sizeof name, "%.*s", (int)(close - open - 1), open + 1);
-        if (strchr(name, '[') != NULL) {
+        if (strchr(name, '[') != nullptr) {
             *strchr(name, '[') = '\0';
         }
-        if (find(map, name[0] == '.' ? name + 1 : name) == NULL) {
+        if (find(map, name[0] == '.' ? name + 1 : name) == nullptr) {
             fail_msg("docs/reference/STATUS.md names %s, the facts do not have it", name);
         }
         count++;
@@ -301,28 +301,29 @@ static void test_the_facts_are_those_that_the_documentation_lists(void **state)
     struct answer facts;
     FILE *file = fopen(VG_SOURCE_DIR "/docs/reference/STATUS.md", "r");
     char line[512];
-    const msgpack_object *inner = NULL;
+    const msgpack_object *inner = nullptr;
     unsigned top = 0;
     unsigned nested = 0;
 
     (void)state;
     assert_non_null(file);
     unpack(cluster, 0, &facts);
-    while (fgets(line, sizeof line, file) != NULL && strstr(line, "| `time` |") == NULL) {
+    while (fgets(line, sizeof line, file) != nullptr && strstr(line, "| `time` |") == nullptr) {
         if (strncmp(line, "| `.", 4) == 0) {
             assert_non_null(inner);
             nested += check_row(line, inner);
-        } else if (strncmp(line, "| `", 3) == 0 && strstr(line, "(added by `vipgossip`)") == NULL) {
-            if (inner != NULL) {
+        } else if (strncmp(line, "| `", 3) == 0 &&
+                   strstr(line, "(added by `vipgossip`)") == nullptr) {
+            if (inner != nullptr) {
                 assert_int_equal(nested, inner->via.map.size);
             }
             nested = 0;
             top += check_row(line, &facts.map.data);
-            inner = strstr(line, "`vips[]`") != NULL     ? item(&facts.map.data, "vips", 0)
-                    : strstr(line, "`nodes[]`") != NULL  ? item(&facts.map.data, "nodes", 0)
-                    : strstr(line, "`checks[]`") != NULL ? item(&facts.map.data, "checks", 0)
-                    : strstr(line, "`counters`") != NULL ? find(&facts.map.data, "counters")
-                                                         : NULL;
+            inner = strstr(line, "`vips[]`") != nullptr     ? item(&facts.map.data, "vips", 0)
+                    : strstr(line, "`nodes[]`") != nullptr  ? item(&facts.map.data, "nodes", 0)
+                    : strstr(line, "`checks[]`") != nullptr ? item(&facts.map.data, "checks", 0)
+                    : strstr(line, "`counters`") != nullptr ? find(&facts.map.data, "counters")
+                                                            : nullptr;
         }
     }
     (void)fclose(file);
@@ -362,7 +363,7 @@ static void assert_schema(const msgpack_object *map, const struct row *rows)
 {
     unsigned count = 0;
 
-    for (; rows[count].key != NULL; count++) {
+    for (; rows[count].key != nullptr; count++) {
         if ((1U << must_find(map, rows[count].key)->type & (rows[count].types | BIT_OF(NIL))) == 0)
             fail_msg("%s has another type than in the schema", rows[count].key);
     }
@@ -658,5 +659,5 @@ int main(void)
         cmocka_unit_test(test_the_largest_cluster_fits),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -41,7 +41,7 @@ static void test_all_addresses_come_with_our_mark_and_go_again(void **state)
     assert_in_range(last.valid_s, 1, 2);
     assert_int_equal(keeper->vips[0].phase, VIP_HELD);
     assert_int_equal(addresses_remove_vip(keeper, 0), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_int_equal(keeper->vips[0].phase, VIP_ABSENT);
 }
 
@@ -53,7 +53,7 @@ static void test_the_kernel_is_told_no_more_than_the_deadline_leaves(void **stat
 
     vip_init_absent(&keeper->vips[0], 9, NS_PER_S);
     assert_int_equal(holding_add(keeper, 0, clock_now_ns() + NS_PER_S), -ETIME);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_int_equal(holding_add(keeper, 0, clock_now_ns() + 4900 * NS_PER_MS), 0);
     assert_int_equal(in_kernel(fixture, &last), 3);
     assert_in_range(last.valid_s, 2, 3);
@@ -101,7 +101,7 @@ static void test_a_kernel_without_marks_takes_nothing_of_ours_for_foreign(void *
     settle_all(keeper);
     expect_silence(fixture);
     assert_int_equal(addresses_remove_vip(keeper, 0), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
 }
 
 static void test_an_address_that_follows_a_new_scope_is_not_lost_even_without_marks(void **state)
@@ -127,7 +127,7 @@ static void test_an_address_that_follows_a_new_scope_is_not_lost_even_without_ma
     assert_int_equal(last.scope, RT_SCOPE_UNIVERSE);
     assert_int_equal(last.address.prefix, 32);
     assert_int_equal(addresses_remove_vip(keeper, 1), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
 }
 
 static void test_a_pending_announcement_does_not_cover_an_address_that_a_reload_adds(void **state)
@@ -147,7 +147,7 @@ static void test_a_pending_announcement_does_not_cover_an_address_that_a_reload_
         sweep_start(&keeper->vips[vip].announce);
     }
     reconfigure_finish(keeper, 0);
-    assert_int_equal(in_kernel(fixture, NULL), 4);
+    assert_int_equal(in_kernel(fixture, nullptr), 4);
     announce_step(keeper, 0);
     announce_step(keeper, 1);
     assert_true(keeper->vips[0].announce.to_gateway);
@@ -160,7 +160,7 @@ static void test_adding_what_is_there_already_succeeds(void **state)
 
     assert_int_equal(holding_add(fixture->keeper, 0, later()), 0);
     assert_int_equal(holding_add(fixture->keeper, 0, later()), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 3);
+    assert_int_equal(in_kernel(fixture, nullptr), 3);
 }
 
 static void test_nothing_is_added_after_the_deadline(void **state)
@@ -168,7 +168,7 @@ static void test_nothing_is_added_after_the_deadline(void **state)
     struct fixture *fixture = fixture_of(state);
 
     assert_int_equal(holding_add(fixture->keeper, 0, clock_now_ns()), -ETIME);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
 }
 
 static void test_a_failure_halfway_leaves_nothing(void **state)
@@ -178,7 +178,7 @@ static void test_a_failure_halfway_leaves_nothing(void **state)
 
     keeper->conf.addresses[2].bytes[0] = 0xff; /* a group's: the kernel refuses it */
     assert_int_equal(holding_add(keeper, 0, later()), -EADDRNOTAVAIL);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_int_equal(keeper->vips[0].phase, VIP_ABSENT);
 }
 
@@ -189,16 +189,16 @@ static void test_an_address_of_another_program_is_neither_adopted_nor_removed(vo
 
     assert_int_equal(system("ip address add 10.9.0.2/32 dev lo"), 0);
     assert_int_equal(holding_add(keeper, 0, later()), -EEXIST);
-    assert_int_equal(in_kernel(fixture, NULL), 1);
+    assert_int_equal(in_kernel(fixture, nullptr), 1);
     assert_int_equal(addresses_remove_vip(keeper, 0), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 1);
+    assert_int_equal(in_kernel(fixture, nullptr), 1);
     assert_int_equal(addresses_remove_leftovers(keeper), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 1);
+    assert_int_equal(in_kernel(fixture, nullptr), 1);
     assert_int_equal(system("ip address del 10.9.0.2/32 dev lo"), 0);
     updates_read(keeper);
     settle_all(keeper);
     assert_int_equal(holding_add(keeper, 0, later()), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 3);
+    assert_int_equal(in_kernel(fixture, nullptr), 3);
 }
 
 static void test_another_program_that_takes_a_held_address_over_is_a_conflict(void **state)
@@ -212,7 +212,7 @@ static void test_another_program_that_takes_a_held_address_over_is_a_conflict(vo
     settle_all(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 1), IPC_LOST_CONFLICT);
     assert_int_equal(addresses_remove_vip(keeper, 0), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 1);
+    assert_int_equal(in_kernel(fixture, nullptr), 1);
 }
 
 /* keepalived adds 10.9.0.2/16 next to our 10.9.0.2/32, and the kernel keeps both. */
@@ -262,13 +262,13 @@ static void test_a_foreign_removal_is_told_once_and_never_undone_by_a_renewal(vo
     sweep_start(&keeper->vips[0].renew);
     while (keeper->vips[0].renew.active)
         holding_renew(keeper, 0);
-    assert_int_equal(in_kernel(fixture, NULL), 2);
+    assert_int_equal(in_kernel(fixture, nullptr), 2);
     settle_all(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 2), IPC_LOST_FOREIGN);
     expect_silence(fixture);
     /* The engine puts it back. */
     assert_int_equal(holding_add(keeper, 0, later()), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 3);
+    assert_int_equal(in_kernel(fixture, nullptr), 3);
 }
 
 static void test_lost_news_are_made_up_for_by_a_dump(void **state)
@@ -311,7 +311,7 @@ static void test_a_link_that_goes_down_takes_the_whole_vip_with_it(void **state)
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_LINK);
     assert_int_equal(expect_told(fixture, IPC_LINK, 0), IPC_LINK_DOWN);
     expect_silence(fixture);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_int_equal(holding_add(keeper, 0, later()), -ENETDOWN);
     set_loopback(IFF_UP);
     updates_read(keeper);
@@ -328,7 +328,7 @@ static void test_leftovers_of_an_earlier_run_go_before_anything_starts(void **st
     assert_int_equal(meddle(fixture, RTNETLINK_ADD, 2), 0);
     assert_int_equal(meddle(fixture, RTNETLINK_ADD, 3), 0);
     assert_int_equal(addresses_remove_leftovers(fixture->keeper), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
 }
 
 static void test_the_deadline_of_one_vip_leaves_the_other_alone(void **state)
@@ -341,11 +341,11 @@ static void test_the_deadline_of_one_vip_leaves_the_other_alone(void **state)
     vip_set_deadline(&keeper->vips[0], 1);
     holding_enforce_deadlines(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_DEADLINE);
-    assert_int_equal(in_kernel(fixture, NULL), 1);
+    assert_int_equal(in_kernel(fixture, nullptr), 1);
     holding_enforce_deadlines(keeper);
     expect_silence(fixture);
     addresses_remove_all(keeper);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
 }
 
 /* The kernel can keep the keeper waiting for its locks, while the engine goes on. */
@@ -363,7 +363,7 @@ static void test_a_deadline_that_was_moved_meanwhile_costs_no_address(void **sta
     request_meet_deadlines(keeper);
     assert_int_equal(expect_told(fixture, IPC_LOST, 3), IPC_LOST_DEADLINE);
     expect_silence(fixture);
-    assert_int_equal(in_kernel(fixture, NULL), 3);
+    assert_int_equal(in_kernel(fixture, nullptr), 3);
     addresses_remove_all(keeper);
 }
 
@@ -380,7 +380,7 @@ static void test_the_shared_timer_extends_deadlines_and_never_shortens_one(void 
     assert_int_equal(holding_add(keeper, 1, due_ns + NS_PER_S), 0);
     keeper->deadline.fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
     assert_int_equal(timerfd_settime(keeper->deadline.fd, TFD_TIMER_ABSTIME,
-                                     &(struct itimerspec){.it_value.tv_sec = due_s}, NULL),
+                                     &(struct itimerspec){.it_value.tv_sec = due_s}, nullptr),
                      0);
     /* A lifetime that follows the lease is renewed when that is possible, not in a busy loop. */
     keeper->deadline.due_ns = keeper->vips[0].deadline_ns;
@@ -408,9 +408,9 @@ static void test_an_address_that_has_ended_is_not_brought_back_by_a_late_renewal
     assert_int_equal(rtnetlink_change_addresses(&keeper->netlink, &item, 1, clock_now_ns()),
                      -ETIME);
     assert_int_equal(item.error, -ETIME);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_int_equal(rtnetlink_change_addresses(&keeper->netlink, &item, 1, later()), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 1);
+    assert_int_equal(in_kernel(fixture, nullptr), 1);
 }
 
 /* The engine frees its votes by that word. */
@@ -432,9 +432,9 @@ static void test_no_address_is_said_to_be_lost_while_the_kernel_keeps_it(void **
         keeper->vips[0].deadline_ns = 1; /* when it is tried again */
     }
     keeper->conf.addresses[2].family = AF_INET6;
-    assert_int_equal(in_kernel(fixture, NULL), 1);
+    assert_int_equal(in_kernel(fixture, nullptr), 1);
     holding_enforce_deadlines(keeper);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_DEADLINE);
     holding_enforce_deadlines(keeper);
     expect_silence(fixture);
@@ -547,5 +547,5 @@ int main(void)
     };
 
     log_open("test", LOG_LEVEL_ERROR);
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

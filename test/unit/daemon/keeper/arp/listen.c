@@ -103,5 +103,5 @@ int main(void)
         IN_NAMESPACE(test_one_probe_does_not_end_the_limit_for_later_frames),
         IN_NAMESPACE(test_a_frame_after_a_probe_is_reported_despite_a_recent_report),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

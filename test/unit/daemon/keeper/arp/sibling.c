@@ -94,5 +94,5 @@ int main(void)
         IN_NAMESPACE(test_an_interface_with_an_address_in_the_network_of_a_vip_is_told),
         IN_NAMESPACE(test_another_mac_address_of_it_is_told_and_one_that_is_gone_is_forgotten),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

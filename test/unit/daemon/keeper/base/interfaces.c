@@ -78,7 +78,7 @@ static void test_a_renamed_interface_that_was_chosen_by_name_keeps_no_address(vo
     assert_int_equal(system("ip link set va down && ip link set va name vx && ip link set vx up"),
                      0);
     look(keeper);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     expect_link(fixture, IPC_LINK_GONE, "va");
     assert_int_equal(expect_told(fixture, IPC_LOST, 0), IPC_LOST_LINK);
     assert_int_equal(holding_add(keeper, 0, later()), -ENODEV);
@@ -102,7 +102,7 @@ static void test_a_renamed_interface_is_not_said_to_be_free_while_the_kernel_kee
                      0);
     keeper->netlink.requests = nl_socket_alloc(); /* no order gets through */
     look(keeper);
-    assert_int_equal(in_kernel(fixture, NULL),
+    assert_int_equal(in_kernel(fixture, nullptr),
                      2); /* the kernel takes IPv6 away when a link goes down */
     assert_int_equal(keeper->vips[0].phase, VIP_LEAVING);
     assert_true(addresses_remove_vip(keeper, 0) < 0);
@@ -110,7 +110,7 @@ static void test_a_renamed_interface_is_not_said_to_be_free_while_the_kernel_kee
     nl_socket_free(keeper->netlink.requests);
     keeper->netlink.requests = batch;
     assert_int_equal(addresses_remove_vip(keeper, 0), 0);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_false(settle_is_pending(keeper));
 }
 
@@ -122,7 +122,7 @@ static void test_an_interface_that_the_route_chose_may_be_renamed_while_it_is_up
     if (system("ip link set va name vx") != 0)
         SKIP_BECAUSE("this kernel renames only interfaces that are down");
     look(keeper);
-    assert_int_equal(in_kernel(fixture, NULL), 3);
+    assert_int_equal(in_kernel(fixture, nullptr), 3);
     assert_int_equal(keeper->vips[0].phase, VIP_HELD);
     expect_link(fixture, IPC_LINK_UP, "vx");
     expect_link(fixture, IPC_LINK_UP, "vx");
@@ -147,7 +147,7 @@ static void test_a_port_of_a_bridge_carries_nothing_and_the_vip_follows_its_rout
         0)
         SKIP_BECAUSE("this kernel has no bridge");
     look(keeper);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     expect_link(fixture, IPC_LINK_PORT, "va");
     forget_told(fixture);
     seek(keeper); /* the network is where it was */
@@ -227,7 +227,7 @@ static void test_an_interface_that_takes_the_name_of_another_one_is_one_entry(vo
     assert_int_equal(entries_of(keeper, "vx"), 1);
     assert_ptr_equal(interfaces_of_vip(keeper, 0), interfaces_of_vip(keeper, 1));
     assert_int_equal(keeper->vips[0].phase, VIP_HELD);
-    assert_int_equal(in_kernel(fixture, NULL), 3);
+    assert_int_equal(in_kernel(fixture, nullptr), 3);
     expect_link(fixture, IPC_LINK_UP, "vx");
     expect_link(fixture, IPC_LINK_UP, "vx");
     expect_silence(fixture);
@@ -245,7 +245,7 @@ static void test_an_interface_that_was_down_for_its_new_name_keeps_no_address(vo
     assert_int_equal(entries_of(keeper, "vx"), 1);
     assert_ptr_equal(interfaces_of_vip(keeper, 0), interfaces_of_vip(keeper, 1));
     assert_int_equal(keeper->vips[0].phase, VIP_ABSENT);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_int_equal(holding_add(keeper, 0, later()), 0);
 }
 
@@ -316,7 +316,7 @@ static void test_deadlines_are_looked_at_after_a_search_for_a_network(void **sta
     vip_set_deadline(&keeper->vips[1], clock_now_ns());
     keeper->engine.silent_end_ns = CLOCK_NEVER_NS;
     seek(keeper);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
     assert_int_equal(expect_told(fixture, IPC_LOST, 3), IPC_LOST_DEADLINE);
 }
 
@@ -380,7 +380,7 @@ static void test_an_address_that_a_reload_drops_does_not_stay_on_a_renamed_inter
     reload_without_second_address(keeper, "va");
     assert_false(is_anywhere("10.9.0.2"));
     look(keeper);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
 }
 
 static void test_what_the_kernel_keeps_of_a_renamed_interface_is_named_by_a_reload(void **state)
@@ -396,14 +396,14 @@ static void test_what_the_kernel_keeps_of_a_renamed_interface_is_named_by_a_relo
     keeper->netlink.requests = nl_socket_alloc(); /* no order gets through */
     log_capture_errors(text, sizeof(text));
     reload_without_second_address(keeper, "va");
-    log_capture_errors(NULL, 0);
+    log_capture_errors(nullptr, 0);
     nl_socket_free(keeper->netlink.requests);
     keeper->netlink.requests = batch;
     assert_non_null(strstr(text, "10.9.0.2/32"));
     assert_non_null(strstr(text, "remove it manually"));
     assert_true(settle_is_pending(keeper)); /* what is still configured goes later */
     look(keeper);
-    assert_int_equal(in_kernel(fixture, NULL), 0);
+    assert_int_equal(in_kernel(fixture, nullptr), 0);
 }
 
 static void test_a_new_interface_that_is_not_there_is_named_by_a_reload(void **state)
@@ -488,5 +488,5 @@ int main(void)
     };
 
     log_open("test", LOG_LEVEL_ERROR);
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

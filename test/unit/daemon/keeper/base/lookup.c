@@ -17,7 +17,7 @@ static struct conf_address address_of(const char *text, uint8_t prefix)
 {
     struct conf_address address = {.prefix = prefix};
 
-    address.family = strchr(text, ':') != NULL ? AF_INET6 : AF_INET;
+    address.family = strchr(text, ':') != nullptr ? AF_INET6 : AF_INET;
     assert_int_equal(inet_pton(address.family, text, address.bytes), 1);
     return address;
 }
@@ -45,7 +45,7 @@ static void test_the_local_addresses_tell_which_node_this_is(void **state)
 {
     static const struct self_case cases[] = {
         {{"127.0.0.1", "192.168.4.1"}, 1}, {{"127.0.0.1", "192.168.4.2"}, 2}, {{"fd00::1"}, 1},
-        {{"192.168.4.1", "fd00::1"}, 1},   {{"192.168.4.9", "fd00::2"}, 0},   {{NULL}, 0},
+        {{"192.168.4.1", "fd00::1"}, 1},   {{"192.168.4.9", "fd00::2"}, 0},   {{nullptr}, 0},
         {{"192.168.4.2", "fd00::1"}, 3},
     };
     struct conf *conf = cluster_new();
@@ -55,7 +55,7 @@ static void test_the_local_addresses_tell_which_node_this_is(void **state)
         struct kernel_address local[3];
         size_t count = 0;
 
-        while (count < 3 && cases[i].local[count] != NULL) {
+        while (count < 3 && cases[i].local[count] != nullptr) {
             /* The kernel's prefix is the network's; it does not count. */
             local[count].address = address_of(cases[i].local[count], 24);
             count++;
@@ -202,5 +202,5 @@ int main(void)
         cmocka_unit_test(test_every_address_leads_to_its_vip),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

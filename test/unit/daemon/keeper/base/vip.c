@@ -428,5 +428,5 @@ int main(void)
         cmocka_unit_test(test_the_expiry_for_the_engine_never_precedes_the_keepers_own_timer),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -55,7 +55,7 @@ static void add_node(struct conf *conf, const char *first, const char *second)
     struct conf_node *node = &conf->nodes[conf->node_count++];
 
     add_address(node, first);
-    if (second != NULL)
+    if (second != nullptr)
         add_address(node, second);
 }
 
@@ -120,8 +120,8 @@ static void test_nothing_goes_to_whom_no_will_was_deposited_for(void **state)
 
     (void)state;
     will_close(&will); /* never opened */
-    add_node(&conf, "127.0.0.1", NULL);
-    add_node(&conf, "127.0.0.2", NULL);
+    add_node(&conf, "127.0.0.1", nullptr);
+    add_node(&conf, "127.0.0.2", nullptr);
     fd = listen_on("127.0.0.2", &conf.port);
     assert_int_equal(will_open(&will, &conf, 0), 0);
     assert_int_equal(will_send(&will), 0);
@@ -141,8 +141,8 @@ static void test_a_later_will_replaces_the_one_before_and_a_taken_port_costs_onl
     int fd;
 
     (void)state;
-    add_node(&conf, "127.0.0.1", NULL);
-    add_node(&conf, "127.0.0.2", NULL);
+    add_node(&conf, "127.0.0.1", nullptr);
+    add_node(&conf, "127.0.0.2", nullptr);
     fd = listen_on("127.0.0.2", &conf.port);
     taken = listen_on("127.0.0.1", &conf.port);
     assert_int_equal(will_open(&will, &conf, 0), 0);
@@ -169,7 +169,7 @@ static void test_hosts_that_do_not_answer_keep_it_from_nobody(void **state)
     (void)state;
     if (network < 0)
         SKIP_BECAUSE("no network namespace with a tap device can be made");
-    add_node(&conf, "10.9.0.1", NULL);
+    add_node(&conf, "10.9.0.1", nullptr);
     for (int node = 1; node < NODES_MAX - 1; node++) {
         struct conf_node *dark = &conf.nodes[conf.node_count++];
 
@@ -180,7 +180,7 @@ static void test_hosts_that_do_not_answer_keep_it_from_nobody(void **state)
             add_address(dark, text);
         }
     }
-    add_node(&conf, "127.0.0.2", NULL);
+    add_node(&conf, "127.0.0.2", nullptr);
     fd = listen_on("127.0.0.2", &conf.port);
     assert_int_equal(will_open(&will, &conf, 0), 0);
     for (uint16_t node = 1; node < NODES_MAX; node++) {
@@ -204,5 +204,5 @@ int main(void)
         cmocka_unit_test(test_hosts_that_do_not_answer_keep_it_from_nobody),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

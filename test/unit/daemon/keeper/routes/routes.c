@@ -144,5 +144,5 @@ int main(void)
     };
 
     log_open("test", LOG_LEVEL_ERROR);
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -30,5 +30,5 @@ int main(void)
         cmocka_unit_test(test_a_packet_counts_for_a_whole_second_and_little_longer),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -126,5 +126,5 @@ int main(void)
         cmocka_unit_test(test_prompts_cause_an_attempt_every_two_seconds_at_most),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

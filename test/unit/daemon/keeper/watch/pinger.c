@@ -53,7 +53,7 @@ static struct cable plug(void **state)
     forget_told(fixture);
     const unsigned far = if_nametoindex("vb");
     return (struct cable){fixture, keeper, &keeper->interfaces[0], far,
-                          packet_listen(far, AF_INET, NULL)};
+                          packet_listen(far, AF_INET, nullptr)};
 }
 
 static void unplug(const struct cable *cable)
@@ -240,5 +240,5 @@ int main(void)
         IN_NAMESPACE(test_a_link_is_bypassed_only_by_heartbeats_on_another_interface),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -75,5 +75,5 @@ int main(void)
         cmocka_unit_test(test_a_router_that_goes_on_has_a_priority),
         cmocka_unit_test(test_what_is_cut_off_or_lies_about_its_size_is_not_read_past_its_end),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

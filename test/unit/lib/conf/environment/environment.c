@@ -20,13 +20,13 @@ struct variable {
 static int read_variables(const struct variable *variables, const char *self_name, struct conf *ret,
                           struct conf_error *error)
 {
-    environment_clear(NULL);
-    for (; variables->name != NULL; variables++) {
+    environment_clear(nullptr);
+    for (; variables->name != nullptr; variables++) {
         char name[64] = "VIPGOSSIP_";
         setenv(strcat(name, variables->name), variables->value, 1);
     }
     int result = conf_read_environment(self_name, ret, error);
-    environment_clear(NULL);
+    environment_clear(nullptr);
     return result;
 }
 
@@ -39,9 +39,9 @@ static void test_the_least_that_is_needed_gives_defaults(void **state)
         {"PEERS", "192.168.4.1=200,192.168.4.2"},
         {"VIRTUAL_IPS", "192.168.4.3"},
         {"KEY_FILE", "/run/secrets/key"},
-        {NULL, NULL},
+        {nullptr, nullptr},
     };
-    assert_int_equal(read_variables(variables, NULL, &conf, &error), 0);
+    assert_int_equal(read_variables(variables, nullptr, &conf, &error), 0);
     assert_string_equal(conf.cluster, "vipgossip");
     assert_string_equal(conf.key_file, "/run/secrets/key");
     assert_string_equal(conf.key_text, "");
@@ -79,9 +79,9 @@ static void test_quotes_that_a_file_of_variables_keeps_are_taken_away(void **sta
         {"CLUSTER", "'swarm' "},
         {"INTERVAL", "\"1s\""},
         {"NODE", "\"10.0.0.1\""},
-        {NULL, NULL},
+        {nullptr, nullptr},
     };
-    if (read_variables(variables, NULL, &conf, &error) != 0)
+    if (read_variables(variables, nullptr, &conf, &error) != 0)
         fail_msg("%s", error.text);
     assert_int_equal(conf.nodes[0].priority, 7);
     assert_true(conf.nodes[1].witness);
@@ -95,14 +95,14 @@ static void test_variables_that_do_not_count_are_named(void **state)
 {
     (void)state;
     char text[512];
-    environment_clear(NULL);
+    environment_clear(nullptr);
     setenv("VIPGOSSIP_NODE", "a", 1);
     assert_false(conf_environment_ignored(FILE_NAME, text, sizeof(text)));
     setenv("VIPGOSSIP_PEER", "10.0.0.1", 1);
     assert_true(conf_environment_ignored(FILE_NAME, text, sizeof(text)));
     assert_string_equal(text, "VIPGOSSIP_PEER (did you mean VIPGOSSIP_PEERS?) is ignored: "
                               "the configuration is read from a file");
-    environment_clear(NULL);
+    environment_clear(nullptr);
 }
 
 static void test_what_kubernetes_sets_for_a_service_is_passed_over(void **state)
@@ -122,9 +122,9 @@ static void test_what_kubernetes_sets_for_a_service_is_passed_over(void **state)
         {"PORT_7112_UDP", "udp://10.96.0.7:7112"},
         {"PORT_7112_UDP_ADDR", "10.96.0.7"},
         {"WEB_PORT", "tcp://10.96.0.8:80"},
-        {NULL, NULL},
+        {nullptr, nullptr},
     };
-    if (read_variables(variables, NULL, &conf, &error) != 0)
+    if (read_variables(variables, nullptr, &conf, &error) != 0)
         fail_msg("%s", error.text);
     assert_int_equal(conf.port, 7112);
 
@@ -132,11 +132,11 @@ static void test_what_kubernetes_sets_for_a_service_is_passed_over(void **state)
     setenv("VIPGOSSIP_SERVICE_HOST", "10.96.0.7", 1);
     assert_false(conf_environment_ignored(FILE_NAME, text, sizeof(text)));
     setenv("VIPGOSSIP_PEERS", "10.0.0.1", 1);
-    assert_true(conf_environment_ignored(NULL, text, sizeof(text)));
+    assert_true(conf_environment_ignored(nullptr, text, sizeof(text)));
     assert_string_equal(
         text,
         "ignoring the service variables set by Kubernetes: VIPGOSSIP_PORT, VIPGOSSIP_SERVICE_HOST");
-    environment_clear(NULL);
+    environment_clear(nullptr);
 }
 
 static void test_every_variable_is_read(void **state)
@@ -156,9 +156,9 @@ static void test_every_variable_is_read(void **state)
         {"PORT", "7113"},
         {"LOG_LEVEL", "debug"},
         {"PRIORITY", "9"},
-        {NULL, NULL},
+        {nullptr, nullptr},
     };
-    assert_int_equal(read_variables(variables, NULL, &conf, &error), 0);
+    assert_int_equal(read_variables(variables, nullptr, &conf, &error), 0);
     assert_string_equal(conf.nodes[0].name, "fd00::1");
     assert_int_equal(conf.nodes[0].priority, 7);
     assert_true(conf.nodes[2].witness);
@@ -188,9 +188,9 @@ static void test_priority_is_that_of_the_node_that_this_is(void **state)
         {"VIRTUAL_IPS", "10.0.0.9"},
         {"KEY", KEY_1},
         {"PRIORITY", "250"},
-        {NULL, NULL},
+        {nullptr, nullptr},
     };
-    assert_int_equal(read_variables(variables, NULL, &conf, &error), 0);
+    assert_int_equal(read_variables(variables, nullptr, &conf, &error), 0);
     assert_int_equal(conf.nodes[1].priority, 8);
     conf_set_self(&conf, 1);
     assert_string_equal(conf.self_name, "10.0.0.2");
@@ -209,7 +209,7 @@ static void test_self_without_a_priority_keeps_that_of_the_list(void **state)
         {"PEERS", "10.0.0.1=7,10.0.0.2=8"},
         {"VIRTUAL_IPS", "10.0.0.9"},
         {"KEY", KEY_1},
-        {NULL, NULL},
+        {nullptr, nullptr},
     };
     assert_int_equal(read_variables(variables, "10.0.0.1", &conf, &error), 0);
     assert_string_equal(conf.self_name, "10.0.0.1");
@@ -237,7 +237,7 @@ static void assert_refused(const struct refused *cases, size_t count)
         static struct conf conf;
         struct conf_error error;
         char message[512] = "environment: ";
-        int result = read_variables(cases[i].variables, NULL, &conf, &error);
+        int result = read_variables(cases[i].variables, nullptr, &conf, &error);
         if (result != -1)
             fail_msg("not refused: %s", cases[i].message);
         assert_string_equal(error.text, strcat(message, cases[i].message));
@@ -355,8 +355,8 @@ static void test_a_long_list_item_is_refused(void **state)
     memset(peers, '1', sizeof(peers) - 1);
     peers[sizeof(peers) - 1] = '\0';
     const struct variable variables[] = {
-        {"PEERS", peers}, {"VIRTUAL_IPS", "10.0.0.9"}, {"KEY", KEY_1}, {NULL, NULL}};
-    assert_int_equal(read_variables(variables, NULL, &conf, &error), -1);
+        {"PEERS", peers}, {"VIRTUAL_IPS", "10.0.0.9"}, {"KEY", KEY_1}, {nullptr, nullptr}};
+    assert_int_equal(read_variables(variables, nullptr, &conf, &error), -1);
     assert_non_null(strstr(error.text, "is too long for an address"));
 }
 
@@ -369,8 +369,8 @@ static void test_a_long_key_is_refused(void **state)
     memset(key, ',', sizeof(key) - 1);
     memcpy(key, KEY_1, strlen(KEY_1));
     const struct variable variables[] = {
-        {"PEERS", "10.0.0.1"}, {"VIRTUAL_IPS", "10.0.0.9"}, {"KEY", key}, {NULL, NULL}};
-    assert_int_equal(read_variables(variables, NULL, &conf, &error), -1);
+        {"PEERS", "10.0.0.1"}, {"VIRTUAL_IPS", "10.0.0.9"}, {"KEY", key}, {nullptr, nullptr}};
+    assert_int_equal(read_variables(variables, nullptr, &conf, &error), -1);
     assert_string_equal(
         error.text,
         "environment: VIPGOSSIP_KEY: too long; expected one or two keys of 44 characters");
@@ -379,13 +379,13 @@ static void test_a_long_key_is_refused(void **state)
 static void test_peers_decide_whether_the_environment_is_used(void **state)
 {
     (void)state;
-    environment_clear(NULL);
+    environment_clear(nullptr);
     assert_false(conf_environment_is_used());
     setenv("VIPGOSSIP_NODE", "a", 1);
     assert_false(conf_environment_is_used());
     setenv("VIPGOSSIP_PEERS", "", 1);
     assert_true(conf_environment_is_used());
-    environment_clear(NULL);
+    environment_clear(nullptr);
 }
 
 static void test_file_and_environment_that_say_the_same_are_the_same(void **state)
@@ -398,9 +398,9 @@ static void test_file_and_environment_that_say_the_same_are_the_same(void **stat
         {"VIRTUAL_IPS", "10.0.0.9"},
         {"KEY", KEY_1},
         {"CLUSTER", "c"},
-        {NULL, NULL},
+        {nullptr, nullptr},
     };
-    assert_int_equal(read_variables(variables, NULL, &conf, &error), 0);
+    assert_int_equal(read_variables(variables, nullptr, &conf, &error), 0);
     read_good("cluster = c node 10.0.0.1 { address = 10.0.0.1 }\n"
               "node 10.0.0.2 { address = 10.0.0.2 } vip vip { address = 10.0.0.9 }",
               &file);
@@ -413,14 +413,13 @@ static void test_keeping_connections_can_be_switched_off(void **state)
     static struct conf conf;
     struct conf_error error;
     struct variable variables[] = {
-        {"PEERS", "10.0.0.1"}, {"VIRTUAL_IPS", "10.0.0.9"},
-        {"KEY", KEY_1},        {"KEEP_CONNECTIONS", "0s"},
-        {NULL, NULL},
+        {"PEERS", "10.0.0.1"},      {"VIRTUAL_IPS", "10.0.0.9"}, {"KEY", KEY_1},
+        {"KEEP_CONNECTIONS", "0s"}, {nullptr, nullptr},
     };
-    assert_int_equal(read_variables(variables, NULL, &conf, &error), 0);
+    assert_int_equal(read_variables(variables, nullptr, &conf, &error), 0);
     assert_int_equal(conf.vips[0].keep_connections_ns, 0);
     variables[3].value = "2s";
-    assert_int_equal(read_variables(variables, NULL, &conf, &error), 0);
+    assert_int_equal(read_variables(variables, nullptr, &conf, &error), 0);
     assert_int_equal(conf.vips[0].keep_connections_ns, 2000000000);
 }
 

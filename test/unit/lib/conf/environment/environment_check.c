@@ -15,7 +15,7 @@
 #define OPEN   KEY, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9"
 #define TEXT   "VIPGOSSIP_CONFIG=cluster = web\nvip a { address = 10.0.0.9 }\n"
 
-#define READ(...) read_all((const char *const[]){__VA_ARGS__, NULL})
+#define READ(...) read_all((const char *const[]){__VA_ARGS__, nullptr})
 
 static struct conf conf;
 static struct conf_error error;
@@ -24,7 +24,7 @@ static struct conf_error error;
 static const char *read_all(const char *const *variables)
 {
     environment_set(variables);
-    (void)conf_read_environment(NULL, &conf, &error);
+    (void)conf_read_environment(nullptr, &conf, &error);
     return error.text;
 }
 
@@ -153,5 +153,5 @@ int main(void)
         cmocka_unit_test(test_the_router_id_selects_the_port),
         cmocka_unit_test(test_listed_peers_stay_on_the_default_port),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -17,11 +17,11 @@
 
 static struct conf conf;
 
-/* "NAME=VALUE" each, up to NULL; they stay set. */
+/* "NAME=VALUE" each, up to nullptr; they stay set. */
 static int read_environment(const char *const *variables, struct conf_error *error)
 {
     environment_set(variables);
-    return conf_read_environment(NULL, &conf, error);
+    return conf_read_environment(nullptr, &conf, error);
 }
 
 static void read_good_environment(const char *const *variables)
@@ -35,7 +35,7 @@ static void read_bad_environment(const char *const *variables, const char *messa
 {
     struct conf_error error;
     assert_int_equal(read_environment(variables, &error), -1);
-    if (strstr(error.text, message) == NULL)
+    if (strstr(error.text, message) == nullptr)
         fail_msg("not \"%s\" in: %s", message, error.text);
 }
 
@@ -74,7 +74,7 @@ static void test_a_compose_file_is_taken_as_it_is(void **state)
 {
     (void)state;
     skip_beside_a_default_file();
-    static const char *const variables[] = {COMPOSE, NULL};
+    static const char *const variables[] = {COMPOSE, nullptr};
     read_good_environment(variables);
     assert_true(conf_environment_is_source());
     assert_addresses("10.0.0.1 10.0.0.2 | 10.0.0.8/32 10.0.0.9/32");
@@ -119,13 +119,13 @@ static void test_lists_are_read_however_the_images_want_them(void **state)
 static void test_the_key_of_a_password_is_the_same_on_every_node(void **state)
 {
     (void)state;
-    static const char *const one[] = {COMPOSE, NULL};
+    static const char *const one[] = {COMPOSE, nullptr};
     static const char *const two[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
                                       "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
-                                      "KEEPALIVED_AUTH_PASS=wh1sper", NULL};
+                                      "KEEPALIVED_AUTH_PASS=wh1sper", nullptr};
     static const char *const other[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
                                         "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
-                                        "KEEPALIVED_PASSWORD=whisper", NULL};
+                                        "KEEPALIVED_PASSWORD=whisper", nullptr};
     char key[CONF_KEY_TEXT];
     read_good_environment(one);
     strcpy(key, conf.key_text);
@@ -140,10 +140,10 @@ static void test_nodes_that_list_each_other_agree_once_each_has_added_itself(voi
     (void)state;
     static const char *const one[] = {
         "KEEPALIVED_UNICAST_PEERS=10.0.0.2", "KEEPALIVED_VIRTUAL_IPS=10.0.0.9/24",
-        "KEEPALIVED_PASSWORD=wh1sper", "KEEPALIVED_PRIORITY=200", NULL};
+        "KEEPALIVED_PASSWORD=wh1sper", "KEEPALIVED_PRIORITY=200", nullptr};
     static const char *const two[] = {
         "KEEPALIVED_UNICAST_PEERS=10.0.0.1", "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
-        "KEEPALIVED_PASSWORD=wh1sper", "KEEPALIVED_PRIORITY=100", NULL};
+        "KEEPALIVED_PASSWORD=wh1sper", "KEEPALIVED_PRIORITY=100", nullptr};
     read_good_environment(one);
     struct conf_address self = conf.nodes[0].addresses[0];
     self.bytes[3] = 1;
@@ -167,7 +167,7 @@ static void test_our_own_names_win(void **state)
                                             "VIPGOSSIP_VIRTUAL_IPS=10.0.0.7",
                                             "VIPGOSSIP_PEERS=10.0.0.3=7,10.0.0.4=8",
                                             "VIPGOSSIP_INTERFACE=eth9",
-                                            NULL};
+                                            nullptr};
     read_good_environment(variables);
     assert_addresses("10.0.0.3 10.0.0.4 | 10.0.0.7/32");
     assert_string_equal(conf.key_text, KEY);
@@ -182,7 +182,7 @@ static void test_nodes_without_a_priority_have_that_of_the_images(void **state)
     (void)state;
     static const char *const variables[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
                                             "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
-                                            "KEEPALIVED_PASSWORD=wh1sper", NULL};
+                                            "KEEPALIVED_PASSWORD=wh1sper", nullptr};
     read_good_environment(variables);
     assert_int_equal(conf.self_priority, 150);
 }
@@ -193,11 +193,11 @@ static void test_the_state_breaks_the_tie_in_our_own_list_of_peers(void **state)
     static const struct {
         const char *variable;
         int priority;
-    } cases[] = {{"KEEPALIVED_STATE=MASTER", 101}, {"KEEPALIVED_STATE=BACKUP", 99}, {NULL, 0}};
+    } cases[] = {{"KEEPALIVED_STATE=MASTER", 101}, {"KEEPALIVED_STATE=BACKUP", 99}, {nullptr, 0}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         read_good_environment(
             (const char *const[]){"VIPGOSSIP_KEY=" KEY, "VIPGOSSIP_PEERS=10.0.0.1",
-                                  "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", cases[i].variable, NULL});
+                                  "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", cases[i].variable, nullptr});
         assert_int_equal(conf.self_priority, cases[i].priority);
     }
 }
@@ -208,7 +208,7 @@ static const char *notify_words(const char *variable)
     static char ret[256];
 
     read_good_environment((const char *const[]){"KEEPALIVED_VIRTUAL_IPS=192.168.4.3",
-                                                "KEEPALIVED_PASSWORD=wh1sper", variable, NULL});
+                                                "KEEPALIVED_PASSWORD=wh1sper", variable, nullptr});
     assert_int_equal(conf.hook.count, 0);
     assert_int_equal(conf.vips[0].notify_count, conf.notify_count);
     ret[0] = '\0';
@@ -249,7 +249,7 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
         uint64_t tolerance_ms;
     } cases[] = {
         {{script}, DELAY_NEVER_NS, 2800},
-        {{NULL}, 15 * NS_PER_S, 0},
+        {{nullptr}, 15 * NS_PER_S, 0},
         {{"KEEPALIVED_NOTIFY=/container/service/keepalived/assets/notify.sh"}, 15 * NS_PER_S, 0},
         {{"KEEPALIVED_NOTIFY=/nowhere"}, 15 * NS_PER_S, 0},
         {{script, "KEEPALIVED_STATE=MASTER"}, 15 * NS_PER_S, 2800},
@@ -266,9 +266,10 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
 
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        read_good_environment((const char *const[]){
-            "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2 10.0.0.3", "VIPGOSSIP_KEY=" KEY,
-            "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", cases[i].variables[0], cases[i].variables[1], NULL});
+        read_good_environment(
+            (const char *const[]){"KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2 10.0.0.3",
+                                  "VIPGOSSIP_KEY=" KEY, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
+                                  cases[i].variables[0], cases[i].variables[1], nullptr});
         assert_int_equal(conf.vips[0].preempt_delay_ns, cases[i].delay_ns);
         assert_int_equal(conf.may_promote, cases[i].delay_ns == DELAY_NEVER_NS);
         assert_int_equal(conf.pause_tolerance_ns, cases[i].tolerance_ms * NS_PER_MS);
@@ -277,14 +278,14 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
 
 static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(void **state)
 {
-    const char *const more[] = {NULL, "VIPGOSSIP_PREEMPT_DELAY=4s", "KEEPALIVED_STATE=MASTER",
+    const char *const more[] = {nullptr, "VIPGOSSIP_PREEMPT_DELAY=4s", "KEEPALIVED_STATE=MASTER",
                                 "VIPGOSSIP_PREEMPT=yes"};
 
     (void)state;
     for (size_t i = 0; i < sizeof(more) / sizeof(more[0]); i++) {
         read_good_environment((const char *const[]){
             "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2", "VIPGOSSIP_KEY=" KEY,
-            "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", more[i], NULL});
+            "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", more[i], nullptr});
         assert_int_equal(conf.heeds_promoter, i < 2);
     }
 }
@@ -292,7 +293,7 @@ static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(v
 /* Otherwise nodes would report different configurations during an upgrade. */
 static void test_a_script_changes_no_setting_that_must_match_on_all_nodes(void **state)
 {
-    const char *variables[] = {COMPOSE, NULL, NULL};
+    const char *variables[] = {COMPOSE, nullptr, nullptr};
 
     (void)state;
     read_good_environment(variables);
@@ -309,8 +310,8 @@ static void test_the_addresses_of_a_pool_get_the_script_only_without_a_vip(void 
                                "KEEPALIVED_PASSWORD=wh1sper",
                                "KEEPALIVED_NOTIFY=/bin/echo",
                                "VIPGOSSIP_POOL=192.168.4.100-192.168.4.101",
-                               NULL,
-                               NULL};
+                               nullptr,
+                               nullptr};
 
     (void)state;
     read_good_environment(variables);
@@ -353,7 +354,7 @@ static void test_a_missing_key_names_the_command_that_generates_one(void **state
     (void)state;
     skip_beside_a_default_file();
     static const char *const without[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
-                                          "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", NULL};
+                                          "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", nullptr};
     read_bad_environment(without, "vipgossip keygen");
 }
 
@@ -367,7 +368,7 @@ static void test_every_variable_is_taken_or_named(void **state)
 {
     (void)state;
     static const char *const variables[] = {COMPOSE, "KEEPALIVED_GARP_DELAY=443",
-                                            "KEEPALIVED_NOPREEMPT=true", NULL};
+                                            "KEEPALIVED_NOPREEMPT=true", nullptr};
     static const char *const named[] = {"its own VIPGOSSIP_PORT",
                                         "KEEPALIVED_STATE is not needed",
                                         "KEEPALIVED_COMMAND_LINE_ARGUMENTS is not needed",
@@ -379,9 +380,9 @@ static void test_every_variable_is_taken_or_named(void **state)
                                         "KEEPALIVED_UNICAST_PEERS", "wh1sper"};
     char notes[8192] = "";
     read_good_environment(variables);
-    conf_environment_notes(NULL, collect, notes);
+    conf_environment_notes(nullptr, collect, notes);
     for (size_t i = 0; i < sizeof(named) / sizeof(named[0]); i++) {
-        if (strstr(notes, named[i]) == NULL)
+        if (strstr(notes, named[i]) == nullptr)
             fail_msg("not \"%s\" in:\n%s", named[i], notes);
     }
     for (size_t i = 0; i < sizeof(taken) / sizeof(taken[0]); i++)
@@ -396,11 +397,11 @@ static void test_a_tracked_interface_that_no_check_can_express_is_reported(void 
                                             "KEEPALIVED_TRACK_INTERFACE_1=eth0:1",
                                             "KEEPALIVED_TRACK_INTERFACE_2=eth2 reverse",
                                             "KEEPALIVED_TRACK_INTERFACE_3=eth3 weight 999",
-                                            NULL};
+                                            nullptr};
     char notes[8192] = "";
     read_good_environment(variables);
     assert_int_equal(conf.check_count, 0);
-    conf_environment_notes(NULL, collect, notes);
+    conf_environment_notes(nullptr, collect, notes);
     assert_non_null(strstr(notes, "_1: \"eth0:1\" is not monitored"));
     assert_non_null(strstr(notes, "_2: \"eth2\" is not monitored"));
     assert_non_null(strstr(notes, "_3: \"eth3\" is not monitored"));
@@ -409,7 +410,7 @@ static void test_a_tracked_interface_that_no_check_can_express_is_reported(void 
 static void test_the_password_does_not_stay_in_the_environment(void **state)
 {
     (void)state;
-    static const char *const variables[] = {COMPOSE, NULL};
+    static const char *const variables[] = {COMPOSE, nullptr};
     read_good_environment(variables);
     const char *before = getenv("KEEPALIVED_PASSWORD");
     conf_environment_wipe_key();
@@ -420,10 +421,10 @@ static void test_the_password_does_not_stay_in_the_environment(void **state)
 static void test_a_mounted_keepalived_conf_is_named_with_what_to_do(void **state)
 {
     (void)state;
-    static const char *const variables[] = {COMPOSE, "KEEPALIVED_CONF=/etc/passwd", NULL};
+    static const char *const variables[] = {COMPOSE, "KEEPALIVED_CONF=/etc/passwd", nullptr};
     char notes[8192] = "";
     read_good_environment(variables);
-    conf_environment_notes(NULL, collect, notes);
+    conf_environment_notes(nullptr, collect, notes);
     assert_non_null(strstr(notes, "vipgossip import /etc/passwd"));
 }
 
@@ -433,10 +434,10 @@ static void test_a_mounted_keepalived_conf_is_named_with_what_to_do(void **state
 static void test_addresses_on_two_interfaces_are_a_group_of_vips(void **state)
 {
     (void)state;
-    static const char *const one[] = {PAIR, ROUTER, "VIPGOSSIP_MODE=quorum", NULL};
-    static const char *const two[] = {PAIR,
-                                      "KEEPALIVED_VIRTUAL_IPS=203.0.113.5/29 dev ens2, 10.0.0.100",
-                                      "KEEPALIVED_INTERFACE=ens1", "VIPGOSSIP_MODE=quorum", NULL};
+    static const char *const one[] = {PAIR, ROUTER, "VIPGOSSIP_MODE=quorum", nullptr};
+    static const char *const two[] = {
+        PAIR, "KEEPALIVED_VIRTUAL_IPS=203.0.113.5/29 dev ens2, 10.0.0.100",
+        "KEEPALIVED_INTERFACE=ens1", "VIPGOSSIP_MODE=quorum", nullptr};
     read_good_environment(one);
     assert_addresses("10.0.0.1 10.0.0.2 | 10.0.0.100/32 203.0.113.5/29");
     assert_int_equal(conf.vip_count, 2);
@@ -456,13 +457,13 @@ static void test_addresses_on_two_interfaces_are_a_group_of_vips(void **state)
 static void test_addresses_on_one_interface_stay_one_vip(void **state)
 {
     (void)state;
-    static const char *const ours[] = {PAIR, ROUTER, "VIPGOSSIP_INTERFACE=eth9", NULL};
+    static const char *const ours[] = {PAIR, ROUTER, "VIPGOSSIP_INTERFACE=eth9", nullptr};
     static const char *const same[] = {PAIR, "KEEPALIVED_INTERFACE=eth0",
                                        "KEEPALIVED_VIRTUAL_IPS=10.0.0.9 dev eth0, 203.0.113.0/29",
-                                       NULL};
-    static const char *const cut[] = {PAIR, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9 dev", NULL};
+                                       nullptr};
+    static const char *const cut[] = {PAIR, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9 dev", nullptr};
     static const char *const some[] = {PAIR, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9 dev eth0,10.0.0.8",
-                                       NULL};
+                                       nullptr};
     read_bad_environment(some, "set KEEPALIVED_INTERFACE");
     read_good_environment(ours);
     assert_int_equal(conf.vip_count, 1);

@@ -197,7 +197,7 @@ static void refused(struct pair *pair, const char *reason)
     struct conf_error error;
 
     assert_int_equal(conf_change_is_allowed(&pair->reload, &error), -1);
-    if (strstr(error.text, reason) == NULL)
+    if (strstr(error.text, reason) == nullptr)
         fail_msg("'%s' is not in '%s'", reason, error.text);
     free(pair);
 }
@@ -387,5 +387,5 @@ int main(void)
         cmocka_unit_test(test_an_index_beyond_its_bounds_is_not_sound),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -7,7 +7,7 @@
 
 static void find_warning(void *arg, const char *text)
 {
-    if (strstr(text, "check \"c\" connects to the VIP") != NULL)
+    if (strstr(text, "check \"c\" connects to the VIP") != nullptr)
         *(bool *)arg = true;
 }
 

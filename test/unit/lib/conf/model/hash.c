@@ -24,7 +24,7 @@ static uint32_t hash_of(const char *text)
 static char *lines_of(const char *text)
 {
     static struct conf conf;
-    char *lines = NULL;
+    char *lines = nullptr;
     size_t size = 0;
     FILE *out = open_memstream(&lines, &size);
 

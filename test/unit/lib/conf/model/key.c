@@ -126,11 +126,11 @@ static void test_a_file_that_others_can_read_is_refused_with_the_remedy(void **s
     (void)state;
     static const struct {
         mode_t mode;
-        const char *message; /* NULL: allowed */
+        const char *message; /* nullptr: allowed */
     } files[] = {
-        {0600, NULL},
-        {0400, NULL},
-        {0640, NULL},
+        {0600, nullptr},
+        {0400, nullptr},
+        {0640, nullptr},
         {0644, "permissions 0644"},
         {0604, "permissions 0604"},
         {0602, "permissions 0602"},
@@ -144,8 +144,8 @@ static void test_a_file_that_others_can_read_is_refused_with_the_remedy(void **s
         struct conf_error error;
         key_file_write(KEY_FILE, KEY_1 "\n", files[i].mode);
         int result = conf_keys_read(&conf, &keys, &error);
-        assert_int_equal(result, files[i].message == NULL ? 0 : -1);
-        if (files[i].message == NULL)
+        assert_int_equal(result, files[i].message == nullptr ? 0 : -1);
+        if (files[i].message == nullptr)
             continue;
         assert_non_null(strstr(error.text, files[i].message));
         assert_non_null(strstr(error.text, "run: chmod 600 cluster.key"));
@@ -231,8 +231,8 @@ static void test_a_node_key_belongs_to_the_public_key_of_this_node(void **state)
         int self; /* -1: not known yet */
         const char *message;
     } cases[] = {
-        {WITH_NODE_KEY NODE_C(KEY_1_PUBLIC), 2, NULL},
-        {WITH_NODE_KEY NODE_C(KEY_1_PUBLIC), -1, NULL},
+        {WITH_NODE_KEY NODE_C(KEY_1_PUBLIC), 2, nullptr},
+        {WITH_NODE_KEY NODE_C(KEY_1_PUBLIC), -1, nullptr},
         {WITH_NODE_KEY NODE_C(KEY_2), 2,
          "node.key: the public key for this key is " KEY_1_PUBLIC
          ", but node \"c\" has a different public_key"},
@@ -241,7 +241,7 @@ static void test_a_node_key_belongs_to_the_public_key_of_this_node(void **state)
         {GOOD "key_file = " KEY_FILE "\n" NODE_C(KEY_1_PUBLIC), 2,
          "cluster.key: the cluster key is not enough: node \"c\" has a public_key, so set "
          "node_key_file to the matching private key"},
-        {GOOD "key_file = " KEY_FILE "\n" NODE_C(KEY_1_PUBLIC), 0, NULL},
+        {GOOD "key_file = " KEY_FILE "\n" NODE_C(KEY_1_PUBLIC), 0, nullptr},
     };
     key_file_write(KEY_FILE, KEY_2, 0600);
     key_file_write(NODE_KEY, KEY_1, 0600);
@@ -254,7 +254,7 @@ static void test_a_node_key_belongs_to_the_public_key_of_this_node(void **state)
             conf_set_self(&conf, cases[i].self);
         int result = conf_keys_read(&conf, &keys, &error);
         assert_string_equal(result == 0 ? "" : error.text,
-                            cases[i].message == NULL ? "" : cases[i].message);
+                            cases[i].message == nullptr ? "" : cases[i].message);
         if (result == 0)
             assert_int_equal(keys.has_node_key, conf.node_key_file[0] != '\0');
         if (result == 0 && keys.has_node_key)

@@ -149,7 +149,7 @@ static void test_a_change_of_each_key_has_the_effects_of_its_row(void **unused)
     struct conf_error error;
 
     (void)unused;
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
         /* The default lease, which is hashed, follows from the top-level interval. */
         const bool is_hashed = key->hash != 0 || key == conf_keyword(CONF_SECTION_TOP, "interval");
 
@@ -177,11 +177,12 @@ static void test_each_default_is_valid(void **unused)
         [CONF_SECTION_VIP] = &conf.vips[0],
         [CONF_SECTION_CHECK] = &conf.checks[0],
     };
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
         static const char zero[CONF_PATH_MAX + 1];
 
         /* The default mode is stored as zero; errors in the defaults of words are reported. */
-        if (key->preset != NULL && key->type != CONF_TYPE_MODE && key->storage != CONF_STORED_WORDS)
+        if (key->preset != nullptr && key->type != CONF_TYPE_MODE &&
+            key->storage != CONF_STORED_WORDS)
             expect(key, "the default is zero",
                    memcmp(conf_field(key, records[key->section]), zero, key->size) == 0, false);
     }
@@ -193,7 +194,7 @@ static void test_keys_of_the_same_name_are_redacted_alike(void **unused)
     const unsigned mask = CONF_SHOW | CONF_SHOW_URL | CONF_SHOW_PROGRAM;
 
     (void)unused;
-    for (const struct conf_keyword *key = conf_keywords; key->name != NULL; key++) {
+    for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
         for (const struct conf_keyword *other = conf_keywords; other < key; other++) {
             if (strcmp(key->name, other->name) == 0)
                 assert_int_equal(key->flags & mask, other->flags & mask);

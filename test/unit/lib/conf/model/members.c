@@ -25,7 +25,7 @@ static void assert_refused(const char *text, const char *expected)
 {
     struct conf_error error;
     read_bad(text, &error);
-    if (strstr(error.text, expected) == NULL)
+    if (strstr(error.text, expected) == nullptr)
         fail_msg("\"%s\" is not in: %s", expected, error.text);
 }
 
@@ -128,13 +128,13 @@ static void addresses_and_a_key_in_the_environment_are_an_open_cluster(void **st
     (void)setenv("VIPGOSSIP_JOIN", "10.0.0.1,seed", 1);
     (void)setenv("VIPGOSSIP_PRIORITIES", "swarm-1=200, swarm-2=150", 1);
     (void)setenv("VIPGOSSIP_NODE", "swarm-2", 1);
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), 0);
     assert_true(conf.is_open);
     assert_int_equal(conf.join.count, 2);
     assert_string_equal(conf.self_name, "swarm-2");
     assert_int_equal(conf.vips[0].priority[join("swarm-2")], 150);
     (void)setenv("VIPGOSSIP_PRIORITIES", "swarm-1", 1);
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), -1);
     assert_non_null(strstr(error.text, "NAME=PRIORITY"));
     (void)environment_clear(state);
 }
@@ -146,7 +146,7 @@ static void keepalived_without_peers_is_an_open_cluster_of_its_router_id(void **
     (void)setenv("KEEPALIVED_VIRTUAL_IPS", "192.168.4.3", 1);
     (void)setenv("KEEPALIVED_ROUTER_ID", "51", 1);
     (void)setenv("VIPGOSSIP_KEY_FILE", "/run/secrets/key", 1);
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), 0);
     assert_true(conf.is_open);
     assert_string_equal(conf.cluster, "vrid-51");
 }

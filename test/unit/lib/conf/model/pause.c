@@ -15,7 +15,7 @@ static struct conf conf;
 
 static void assert_contains(const char *text, const char *part)
 {
-    if (strstr(text, part) == NULL) {
+    if (strstr(text, part) == nullptr) {
         fail_msg("\"%s\" lacks \"%s\"", text, part);
     }
 }
@@ -42,16 +42,16 @@ static void test_a_refusal_names_the_range_for_the_interval(void **unused)
 static void test_the_variable_sets_the_key_and_is_named_in_a_refusal(void **state)
 {
     const char *variables[] = {"VIPGOSSIP_PAUSE_TOLERANCE=3s", "VIPGOSSIP_KEY_FILE=/key",
-                               "VIPGOSSIP_CONFIG=" GOOD, NULL};
+                               "VIPGOSSIP_CONFIG=" GOOD, nullptr};
     struct conf_error error;
 
     environment_set(variables);
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), 0);
     assert_int_equal(conf.pause_tolerance_ns, 3 * NS_PER_S);
     assert_int_equal(conf.vips[0].kernel_lease_s, 5);
     variables[0] = "VIPGOSSIP_PAUSE_TOLERANCE=1m";
     environment_set(variables);
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), -1);
     assert_contains(error.text, "VIPGOSSIP_PAUSE_TOLERANCE: 1m is out of range");
     (void)environment_clear(state);
 }

@@ -20,8 +20,8 @@ static void read_text(const char *text, struct conf *ret)
 
     (void)snprintf(variable, sizeof variable, "VIPGOSSIP_CONFIG=cluster = c\n%s", text);
     environment_set((const char *const[]){
-        variable, "VIPGOSSIP_KEY=AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA=", NULL});
-    (void)conf_read_environment(NULL, ret, &error);
+        variable, "VIPGOSSIP_KEY=AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA=", nullptr});
+    (void)conf_read_environment(nullptr, ret, &error);
     assert_string_equal(error.text, "");
 }
 
@@ -69,5 +69,5 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_each_changed_key_is_named)};
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

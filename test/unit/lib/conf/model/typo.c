@@ -19,7 +19,7 @@ static struct conf_error error;
 
 static void assert_says(const char *text, const char *wanted)
 {
-    if (strstr(text, wanted) == NULL)
+    if (strstr(text, wanted) == nullptr)
         fail_msg("\"%s\" is not in: %s", wanted, text);
 }
 
@@ -130,11 +130,11 @@ static void test_a_docker_engine_may_be_behind_a_proxy(void **state)
         {"tcp://127.0.0.1:2375", "tcp://127.0.0.1:2375"},
         {"tcp://proxy/", "tcp://proxy:2375"},
         {"tcp://[::1]:80", "tcp://[::1]:80"},
-        {"tcp://", NULL},
-        {"tcp://a:0", NULL},
-        {"tcp://a:1/v1.41", NULL},
-        {"tcp://me@a:1", NULL},
-        {"ssh://a", NULL},
+        {"tcp://", nullptr},
+        {"tcp://a:0", nullptr},
+        {"tcp://a:1/v1.41", nullptr},
+        {"tcp://me@a:1", nullptr},
+        {"ssh://a", nullptr},
     };
     char text[512];
 
@@ -144,7 +144,7 @@ static void test_a_docker_engine_may_be_behind_a_proxy(void **state)
                        GOOD
                        "check a { docker = '%s' } check b { container = c docker_socket = '%s' }",
                        cases[i][0], cases[i][0]);
-        if (cases[i][1] == NULL) {
+        if (cases[i][1] == nullptr) {
             read_bad(text, &error);
             assert_says(error.text, "such as tcp://127.0.0.1:2375");
             continue;
@@ -160,7 +160,7 @@ static void test_a_docker_engine_may_be_behind_a_proxy(void **state)
 static void assert_no_part_of(const char *secret)
 {
     for (size_t i = 0; i + 8 <= strlen(secret); i++)
-        if (memmem(error.text, strlen(error.text), secret + i, 8) != NULL)
+        if (memmem(error.text, strlen(error.text), secret + i, 8) != nullptr)
             fail_msg("a part of a secret is in: %s", error.text);
 }
 
@@ -213,19 +213,21 @@ static void test_variables_are_refused_with_the_right_advice(void **state)
     };
 
     for (size_t i = 0; i < COUNT(cases); i++) {
-        environment_set((const char *const[]){"VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", cases[i][0], NULL});
-        assert_int_equal(conf_read_environment(NULL, &conf, &error), -1);
+        environment_set(
+            (const char *const[]){"VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", cases[i][0], nullptr});
+        assert_int_equal(conf_read_environment(nullptr, &conf, &error), -1);
         assert_says(error.text, cases[i][1]);
         assert_no_part_of(KEY TOKEN);
     }
     environment_set((const char *const[]){"VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", ("VIPGOSSIP_KEY=" KEY),
-                                          "VIPGOSSIP_PEERS=10.0.0.1", "VIPGOSSIP_JOIN=none", NULL});
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), -1);
+                                          "VIPGOSSIP_PEERS=10.0.0.1", "VIPGOSSIP_JOIN=none",
+                                          nullptr});
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), -1);
     assert_says(error.text, "environment: VIPGOSSIP_JOIN: cannot be turned off");
     assert_says(error.text, "list every node in VIPGOSSIP_PEERS");
     environment_set((const char *const[]){"VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", ("VIPGOSSIP_KEY=" KEY),
-                                          "VIPGOSSIP_JOIN=false", NULL});
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+                                          "VIPGOSSIP_JOIN=false", nullptr});
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), 0);
     assert_true(conf.is_open);
     assert_int_equal(conf.join.count, 0);
     (void)environment_clear(state);
@@ -235,7 +237,7 @@ static void test_variables_beside_a_file_are_named_as_ignored(void **state)
 {
     char notes[2048] = "";
 
-    environment_set((const char *const[]){"VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", NULL});
+    environment_set((const char *const[]){"VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", nullptr});
     conf_environment_notes("f.conf", collect, notes);
     assert_string_equal(
         notes, "VIPGOSSIP_VIRTUAL_IPS is ignored: the configuration is read from a file\n");

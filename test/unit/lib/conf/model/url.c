@@ -45,7 +45,7 @@ static void draw_url(unsigned short seed[static 3], char ret[static TEXT_MAX])
 
 static bool part_is(CURLU *theirs, CURLUPart which, const char *start, const char *end)
 {
-    char *part = NULL;
+    char *part = nullptr;
     const char *text = curl_url_get(theirs, which, &part, 0) == CURLUE_OK ? part : "";
     const size_t length = (size_t)(end - start);
     const bool is_equal = strlen(text) == length && memcmp(text, start, length) == 0;
@@ -58,7 +58,7 @@ static bool parts_agree(CURLU *theirs, const struct conf_url *url)
 {
     /* libcurl expands a short address, such as "192.0", and makes "/" of an empty path. */
     const bool is_short =
-        strchr("0123456789", url->host[0]) != NULL && url->host_length < strlen("192.0.2.1");
+        strchr("0123456789", url->host[0]) != nullptr && url->host_length < strlen("192.0.2.1");
     const char *path = url->path_length > 0 ? url->path : "/";
     const char *port = url->port < url->path ? url->port + 1 : url->path;
     const char *query = url->query[0] != '\0' ? url->query + 1 : url->fragment;
@@ -82,7 +82,7 @@ static void test_libcurl_finds_the_same_parts_in_a_url_that_loads_silently(void 
         struct conf_url ours;
 
         draw_url(seed, text);
-        if (conf_url_warning(text) != NULL || conf_url_parse(text, &ours) != NULL)
+        if (conf_url_warning(text) != nullptr || conf_url_parse(text, &ours) != nullptr)
             continue;
         CURLU *theirs = curl_url();
 
@@ -125,5 +125,5 @@ int main(void)
         cmocka_unit_test(test_a_doubtful_url_loads_with_a_warning_whose_remedy_ends_it),
     };
 
-    return cmocka_run_group_tests_name("conf_url", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("conf_url", tests, nullptr, nullptr);
 }

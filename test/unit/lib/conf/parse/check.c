@@ -87,25 +87,25 @@ static void test_host_and_port_are_taken_apart(void **state)
 {
     static const struct {
         const char *text;
-        const char *host; /* NULL: refused */
+        const char *host; /* nullptr: refused */
         uint16_t port;
     } cases[] = {
         {"127.0.0.1:80", "127.0.0.1", 80},
         {"web.example:65535", "web.example", 65535},
         {"[2001:db8::1]:443", "2001:db8::1", 443},
-        {"127.0.0.1", NULL, 0},
-        {"127.0.0.1:", NULL, 0},
-        {"127.0.0.1:0", NULL, 0},
-        {"127.0.0.1:080", NULL, 0},
-        {"127.0.0.1:65536", NULL, 0},
-        {"127.0.0.1:80x", NULL, 0},
-        {"2001:db8::1:80", NULL, 0},
-        {"[2001:db8::1]80", NULL, 0},
-        {"[2001:db8::1", NULL, 0},
-        {"[]:80", NULL, 0},
-        {":80", NULL, 0},
-        {"a b:80", NULL, 0},
-        {"", NULL, 0},
+        {"127.0.0.1", nullptr, 0},
+        {"127.0.0.1:", nullptr, 0},
+        {"127.0.0.1:0", nullptr, 0},
+        {"127.0.0.1:080", nullptr, 0},
+        {"127.0.0.1:65536", nullptr, 0},
+        {"127.0.0.1:80x", nullptr, 0},
+        {"2001:db8::1:80", nullptr, 0},
+        {"[2001:db8::1]80", nullptr, 0},
+        {"[2001:db8::1", nullptr, 0},
+        {"[]:80", nullptr, 0},
+        {":80", nullptr, 0},
+        {"a b:80", nullptr, 0},
+        {"", nullptr, 0},
     };
 
     (void)state;
@@ -114,8 +114,8 @@ static void test_host_and_port_are_taken_apart(void **state)
         uint16_t port = 0;
         bool good = conf_split_host_port(cases[i].text, host, &port);
 
-        assert_int_equal(good, cases[i].host != NULL);
-        assert_string_equal(host, cases[i].host != NULL ? cases[i].host : "");
+        assert_int_equal(good, cases[i].host != nullptr);
+        assert_string_equal(host, cases[i].host != nullptr ? cases[i].host : "");
         assert_int_equal(port, cases[i].port);
     }
 }

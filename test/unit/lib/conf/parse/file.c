@@ -199,7 +199,7 @@ static void test_a_file_may_be_a_pipe(void **state)
     (void)snprintf(path, sizeof(path), "/dev/fd/%d", ends[0]);
     assert_int_equal(write(ends[1], GOOD, strlen(GOOD)), strlen(GOOD));
     assert_int_equal(close(ends[1]), 0);
-    if (conf_read_file(path, NULL, &conf, &error) != 0)
+    if (conf_read_file(path, nullptr, &conf, &error) != 0)
         fail_msg("%s", error.text);
     assert_string_equal(conf.cluster, "swarm");
     assert_int_equal(close(ends[0]), 0);
@@ -212,12 +212,12 @@ static void test_self_is_the_option_then_the_environment(void **state)
     struct conf_error error;
     file_write(FILE_NAME, GOOD, strlen(GOOD));
     setenv("VIPGOSSIP_NODE", "b", 1);
-    assert_int_equal(conf_read_file(FILE_NAME, NULL, &conf, &error), 0);
+    assert_int_equal(conf_read_file(FILE_NAME, nullptr, &conf, &error), 0);
     assert_string_equal(conf.self_name, "b");
     assert_int_equal(conf_read_file(FILE_NAME, "a", &conf, &error), 0);
     assert_string_equal(conf.self_name, "a");
     setenv("VIPGOSSIP_NODE", "", 1);
-    assert_int_equal(conf_read_file(FILE_NAME, NULL, &conf, &error), -1);
+    assert_int_equal(conf_read_file(FILE_NAME, nullptr, &conf, &error), -1);
     assert_string_equal(
         error.text,
         "environment: VIPGOSSIP_NODE: \"\" is not a configured node; the nodes are: a, b");
@@ -235,7 +235,7 @@ static void test_with_a_file_only_the_node_of_the_environment_counts(void **stat
     setenv("VIPGOSSIP_PRIORITY", "7", 1);
     setenv("VIPGOSSIP_COLOUR", "red", 1);
     read_good(GOOD, &conf);
-    environment_clear(NULL);
+    environment_clear(nullptr);
     assert_int_equal(conf.port, 7112);
     assert_int_equal(conf.self_priority, 0);
 }
@@ -295,7 +295,7 @@ static void test_the_example_file_is_right(void **state)
     (void)state;
     static struct conf conf;
     struct conf_error error;
-    if (conf_read_file(VG_SOURCE_DIR "/vipgossip.conf.example", NULL, &conf, &error) != 0)
+    if (conf_read_file(VG_SOURCE_DIR "/vipgossip.conf.example", nullptr, &conf, &error) != 0)
         fail_msg("%s", error.text);
     assert_true(conf.node_count >= 3);
     assert_true(conf.vip_count >= 1);
@@ -370,20 +370,20 @@ static void test_notes_say_what_weakens_the_promise_of_mode_quorum(void **state)
     (void)state;
     static const struct {
         const char *keys;
-        const char *note; /* NULL: none of the lease */
+        const char *note; /* nullptr: none of the lease */
     } cases[] = {
         {"", "vip \"w\": two nodes may hold the VIP for up to 3s if the holder's keeper and engine "
              "are both killed or frozen, and its link cannot be probed; to prevent this, set lease "
              "to kernel_lease + 1s (lease = "
              "\"3s\")\n"},
-        {"lease = \"3s\"", NULL},
-        {"lease = \"2s\" kernel_lease = \"1s\"", NULL},
+        {"lease = \"3s\"", nullptr},
+        {"lease = \"2s\" kernel_lease = \"1s\"", nullptr},
         {"lease = \"2s\" kernel_lease = \"1s\"",
          "vip \"w\": a lease of 2000ms gives the kernel a margin of 250ms to expire the addresses "
          "if keeper and engine are both frozen; 2500ms or more gives it 1s, which it may need if "
          "another program changes an address on the host in the same second\n"},
-        {"lease = \"2500ms\" kernel_lease = \"1s\"", NULL},
-        {"lease = \"10s\" kernel_lease = \"9s\"", NULL},
+        {"lease = \"2500ms\" kernel_lease = \"1s\"", nullptr},
+        {"lease = \"10s\" kernel_lease = \"9s\"", nullptr},
         {"lease = \"1500ms\" kernel_lease = \"1s\"",
          "vip \"w\": two nodes may hold the VIP for up to 2s if the holder's keeper and engine are "
          "both killed or frozen, and its link cannot be probed; to prevent this, set lease = "
@@ -406,7 +406,7 @@ static void test_notes_say_what_weakens_the_promise_of_mode_quorum(void **state)
                        cases[i].keys);
         read_good(file, &conf);
         conf_notes(&conf, note_append, notes);
-        if (cases[i].note != NULL)
+        if (cases[i].note != nullptr)
             assert_non_null(strstr(notes, cases[i].note));
         else
             assert_null(strstr(notes, "two nodes may hold the VIP"));
@@ -421,8 +421,8 @@ static void test_a_kernel_lease_that_outlives_systemds_patience_is_noted(void **
     static const struct {
         const char *lease;
         const char *note;
-    } cases[] = {{"14s", NULL},
-                 {"off", NULL},
+    } cases[] = {{"14s", nullptr},
+                 {"off", nullptr},
                  {"15s", "set TimeoutStopSec=16s and WatchdogSec=32s"},
                  {"1m", "kernel_lease = \"60s\" exceeds"}};
 
@@ -437,7 +437,7 @@ static void test_a_kernel_lease_that_outlives_systemds_patience_is_noted(void **
                        cases[i].lease);
         read_good(file, &conf);
         conf_notes(&conf, note_append, notes);
-        if (cases[i].note != NULL)
+        if (cases[i].note != nullptr)
             assert_non_null(strstr(notes, cases[i].note));
         else
             assert_null(strstr(notes, "vipgossipd.service"));
@@ -510,9 +510,11 @@ static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **state)
                        cases[i].check);
         read_good(file, &conf);
         conf_notes(&conf, note_append, notes);
-        assert_int_equal(strstr(notes, "appears to test mysql.service") != NULL, cases[i].is_noted);
-        assert_int_equal(strstr(notes, "such as vip = \"w\"") != NULL, conf.checks[0].holder_only);
-        assert_int_equal(strstr(notes, "holder_only = yes  vip = \"w\"") != NULL,
+        assert_int_equal(strstr(notes, "appears to test mysql.service") != nullptr,
+                         cases[i].is_noted);
+        assert_int_equal(strstr(notes, "such as vip = \"w\"") != nullptr,
+                         conf.checks[0].holder_only);
+        assert_int_equal(strstr(notes, "holder_only = yes  vip = \"w\"") != nullptr,
                          cases[i].is_noted && !conf.checks[0].role);
     }
 }

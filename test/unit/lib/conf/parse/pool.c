@@ -103,7 +103,7 @@ static void test_each_mistake_is_refused_with_its_cause(void **state)
     (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         read_bad(rows[i][0], &error);
-        if (strstr(error.text, rows[i][1]) == NULL)
+        if (strstr(error.text, rows[i][1]) == nullptr)
             fail_msg("row %zu: %s", i, error.text);
     }
 }
@@ -128,7 +128,7 @@ static void test_a_check_of_a_service_applies_to_a_pool_only_if_it_is_meant_for_
 
 static void count_ignored(void *arg, const char *text)
 {
-    *(int *)arg += strstr(text, " is ignored without VIPGOSSIP_VIRTUAL_IPS") != NULL;
+    *(int *)arg += strstr(text, " is ignored without VIPGOSSIP_VIRTUAL_IPS") != nullptr;
 }
 
 static void test_the_checks_of_a_removed_vip_are_ignored_with_a_note(void **state)
@@ -139,11 +139,11 @@ static void test_the_checks_of_a_removed_vip_are_ignored_with_a_note(void **stat
 
     environment_set((const char *const[]){KEY_VARIABLE, "VIPGOSSIP_POOL=10.0.0.1",
                                           "VIPGOSSIP_DOCKER=/s", "VIPGOSSIP_FOLLOW=proxy",
-                                          "VIPGOSSIP_CHECK_TCP=80", NULL});
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+                                          "VIPGOSSIP_CHECK_TCP=80", nullptr});
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), 0);
     assert_int_equal(conf.check_count, 1);
     assert_int_equal(conf.checks[0].kind, CONF_CHECK_DOCKER);
-    conf_environment_notes(NULL, count_ignored, &count);
+    conf_environment_notes(nullptr, count_ignored, &count);
     assert_int_equal(count, 2);
     (void)environment_clear(state);
 }
@@ -155,21 +155,21 @@ static void test_variables_define_a_pool_with_or_without_a_vip(void **state)
 
     environment_set(
         (const char *const[]){KEY_VARIABLE, "VIPGOSSIP_POOL=10.0.0.1 - 10.0.0.2 fd00::1",
-                              "VIPGOSSIP_SPREAD=yes", "VIPGOSSIP_INTERFACE=eth1", NULL});
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+                              "VIPGOSSIP_SPREAD=yes", "VIPGOSSIP_INTERFACE=eth1", nullptr});
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), 0);
     assert_int_equal(conf_pool_vips(&conf), 7);
     assert_string_equal(conf.vips[2].interface, "eth1");
     assert_true(conf.spread);
     environment_set((const char *const[]){KEY_VARIABLE, "VIPGOSSIP_POOL=10.0.0.1",
                                           "VIPGOSSIP_VIRTUAL_IPS=10.0.0.9", "VIPGOSSIP_DOCKER=/s",
-                                          "VIPGOSSIP_FOLLOW=proxy", NULL});
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), 0);
+                                          "VIPGOSSIP_FOLLOW=proxy", nullptr});
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), 0);
     assert_string_equal(conf_word(&conf, &conf.pools[0].socket, 0), "/s");
     assert_int_equal(conf.checks[conf_check_index(&conf, "docker")].vips, 0);
     assert_int_equal(conf.checks[conf_check_index(&conf, "follow")].vips, 1);
     environment_set((const char *const[]){KEY_VARIABLE, "VIPGOSSIP_POOL=10.0.0.1",
-                                          "VIPGOSSIP_PEERS=10.0.0.1", NULL});
-    assert_int_equal(conf_read_environment(NULL, &conf, &error), -1);
+                                          "VIPGOSSIP_PEERS=10.0.0.1", nullptr});
+    assert_int_equal(conf_read_environment(nullptr, &conf, &error), -1);
     assert_non_null(strstr(error.text, "VIPGOSSIP_POOL: 10.0.0.1 is an address of node"));
     (void)environment_clear(state);
 }
@@ -229,7 +229,7 @@ static void test_a_reload_touches_only_the_addresses_that_come_or_go(void **stat
 
 static void count_note(void *arg, const char *text)
 {
-    *(int *)arg += strstr(text, "pool \"lan\": with kernel_lease") != NULL;
+    *(int *)arg += strstr(text, "pool \"lan\": with kernel_lease") != nullptr;
 }
 
 static void test_a_pool_gets_each_note_once(void **state)

@@ -27,16 +27,16 @@ static void test_a_route_is_written_as_ip_route_and_keepalived_write_it(void **s
         uint32_t metric;
         bool onlink;
     } routes[] = {
-        {"default via 192.168.4.254", "0.0.0.0/0 via 192.168.4.254", NULL, 0, false},
+        {"default via 192.168.4.254", "0.0.0.0/0 via 192.168.4.254", nullptr, 0, false},
         {"10.20.0.0/16 via 192.168.4.9 dev eth1 metric 50 src 192.168.4.3",
          "10.20.0.0/16 via 192.168.4.9 dev eth1", "192.168.4.3/32", 50, false},
         {"src 192.168.4.3 to 10.20.0.0/16 \t via 192.168.4.9", "10.20.0.0/16 via 192.168.4.9",
          "192.168.4.3/32", 0, false},
-        {"default via 198.51.100.1 dev eth1 onlink", "0.0.0.0/0 via 198.51.100.1 dev eth1", NULL, 0,
-         true},
-        {"10.1.2.3", "10.1.2.3/32", NULL, 0, false},
-        {"default", "0.0.0.0/0", NULL, 0, false},
-        {"default via fe80::1", "::/0 via fe80::1", NULL, 0, false},
+        {"default via 198.51.100.1 dev eth1 onlink", "0.0.0.0/0 via 198.51.100.1 dev eth1", nullptr,
+         0, true},
+        {"10.1.2.3", "10.1.2.3/32", nullptr, 0, false},
+        {"default", "0.0.0.0/0", nullptr, 0, false},
+        {"default via fe80::1", "::/0 via fe80::1", nullptr, 0, false},
         {"2001:db8:9::/48 via 2001:db8::9 src 2001:db8::3", "2001:db8:9::/48 via 2001:db8::9",
          "2001:db8::3/128", 0, false},
     };
@@ -53,8 +53,8 @@ static void test_a_route_is_written_as_ip_route_and_keepalived_write_it(void **s
         assert_string_equal(conf_route_text(&conf.routes[0], text), routes[i].shown);
         assert_int_equal(conf.routes[0].metric, routes[i].metric);
         assert_int_equal(conf.routes[0].onlink, routes[i].onlink);
-        assert_int_equal(conf.routes[0].source.family != 0, routes[i].source != NULL);
-        if (routes[i].source != NULL)
+        assert_int_equal(conf.routes[0].source.family != 0, routes[i].source != nullptr);
+        if (routes[i].source != nullptr)
             assert_address(&conf.routes[0].source, routes[i].source);
     }
 }
@@ -101,7 +101,7 @@ static void test_a_route_that_cannot_be_is_refused_with_the_reason(void **state)
 
         read_bad(file_of("", refused[i].routes), &error);
         if (strncmp(error.text, "f.conf:3: route: ", 17) != 0 ||
-            strstr(error.text, refused[i].message) == NULL)
+            strstr(error.text, refused[i].message) == nullptr)
             fail_msg("%s: %s", refused[i].routes, error.text);
     }
 }

@@ -13,7 +13,7 @@
 struct value {
     const char *key;
     const char *text;
-    const char *message; /* NULL: allowed */
+    const char *message; /* nullptr: allowed */
 };
 
 /* Reads files made from `format`, which has a place for the key and one for the text. */
@@ -28,10 +28,10 @@ static void assert_values(const char *before, const char *after, const struct va
                               values[i].text, after);
         assert_in_range(length, 1, sizeof(text) - 1);
         file_write(FILE_NAME, text, (size_t)length);
-        int result = conf_read_file(FILE_NAME, NULL, &conf, &error);
-        if ((result == 0) != (values[i].message == NULL))
+        int result = conf_read_file(FILE_NAME, nullptr, &conf, &error);
+        if ((result == 0) != (values[i].message == nullptr))
             fail_msg("%s = \"%s\": %s", values[i].key, values[i].text, error.text);
-        if (values[i].message == NULL)
+        if (values[i].message == nullptr)
             continue;
         (void)snprintf(message, sizeof(message), "f.conf:%d: %s: %s", GOOD_LINES + 1, values[i].key,
                        values[i].message);
@@ -56,8 +56,8 @@ static void test_top_keys_at_both_ends(void **state)
 {
     (void)state;
     static const struct value values[] = {
-        {"port", "1", NULL},
-        {"port", "65535", NULL},
+        {"port", "1", nullptr},
+        {"port", "65535", nullptr},
         {"port", "0", "0" OUT "1 to 65535"},
         {"port", "65536", "65536" OUT "1 to 65535"},
         {"port", "18446744073709551617", "18446744073709551617" OUT "1 to 65535"},
@@ -68,9 +68,9 @@ static void test_top_keys_at_both_ends(void **state)
         {"port", " 1", "\" 1\"" NO_NUMBER "1 to 65535"},
         {"port", "1.0", "\"1.0\"" NO_NUMBER "1 to 65535"},
         {"port", "", "\"\"" NO_NUMBER "1 to 65535"},
-        {"interval", "10ms", NULL},
-        {"interval", "10s", NULL},
-        {"interval", "10000ms", NULL},
+        {"interval", "10ms", nullptr},
+        {"interval", "10s", nullptr},
+        {"interval", "10000ms", nullptr},
         {"interval", "9ms", "9ms" OUT "10ms to 10s"},
         {"interval", "10001ms", "10001ms" OUT "10ms to 10s"},
         {"interval", "1m", "1m" OUT "10ms to 10s"},
@@ -80,23 +80,23 @@ static void test_top_keys_at_both_ends(void **state)
         {"interval", "0100ms", "\"0100ms\"" NO_SPAN "10ms to 10s"},
         {"interval", "0.1s", "\"0.1s\"" NO_SPAN "10ms to 10s"},
         {"interval", "ms", "\"ms\"" NO_SPAN "10ms to 10s"},
-        {"interval", "1sec", NULL},
+        {"interval", "1sec", nullptr},
         {"interval", "1h", "1h" OUT "10ms to 10s"},
         {"interval", "-1s", "\"-1s\"" NO_SPAN "10ms to 10s"},
-        {"fail_open", "true", NULL},
-        {"fail_open", "off", NULL},
-        {"fail_open", "True", NULL},
-        {"fail_open", "1", NULL},
+        {"fail_open", "true", nullptr},
+        {"fail_open", "off", nullptr},
+        {"fail_open", "True", nullptr},
+        {"fail_open", "1", nullptr},
         {"fail_open", "2", "\"2\"" NO_BOOLEAN},
-        {"realtime", "false", NULL},
-        {"realtime", "true", NULL},
+        {"realtime", "false", nullptr},
+        {"realtime", "true", nullptr},
         {"realtime", "maybe", "\"maybe\"" NO_BOOLEAN},
-        {"log_level", "error", NULL},
-        {"log_level", "INFO", NULL},
-        {"log_level", "warn", NULL},
+        {"log_level", "error", nullptr},
+        {"log_level", "INFO", nullptr},
+        {"log_level", "warn", nullptr},
         {"log_level", "trace",
          "\"trace\" is not a log level; expected error, warning, notice, info or debug"},
-        {"control_socket", BYTES_53 BYTES_53 "x", NULL},
+        {"control_socket", BYTES_53 BYTES_53 "x", nullptr},
         {"control_socket", BYTES_53 BYTES_53 "xy",
          "\"" BYTES_53 "/23456789/2\" is not a valid path; expected 1 to 107 bytes"},
         {"control_socket", "", "\"\" is not a valid path; expected 1 to 107 bytes"},
@@ -110,16 +110,16 @@ static void test_node_keys_at_both_ends(void **state)
 {
     (void)state;
     static const struct value values[] = {
-        {"priority", "1", NULL},
-        {"priority", "255", NULL},
+        {"priority", "1", nullptr},
+        {"priority", "255", nullptr},
         {"priority", "0", "0" OUT "1 to 255"},
         {"priority", "256", "256" OUT "1 to 255"},
         {"priority", "010", "\"010\"" NO_NUMBER "1 to 255"},
         {"priority", "high", "\"high\"" NO_NUMBER "1 to 255"},
-        {"witness", "yes", NULL},
-        {"witness", "y", NULL},
+        {"witness", "yes", nullptr},
+        {"witness", "y", nullptr},
         {"witness", "ye", "\"ye\"" NO_BOOLEAN},
-        {"public_key", ZERO_KEY, NULL},
+        {"public_key", ZERO_KEY, nullptr},
         {"public_key", "AAAA",
          "\"AAAA\" is not a public key; expected 44 base64 characters, as printed by 'vipgossip "
          "pubkey'"},
@@ -131,10 +131,10 @@ static void test_addresses_of_nodes(void **state)
 {
     (void)state;
     static const struct value values[] = {
-        {"address", "10.0.0.1", NULL},
-        {"address", "127.0.0.1", NULL},
-        {"address", "::1", NULL},
-        {"address", "2001:db8::1", NULL},
+        {"address", "10.0.0.1", nullptr},
+        {"address", "127.0.0.1", nullptr},
+        {"address", "::1", nullptr},
+        {"address", "2001:db8::1", nullptr},
         {"address", "10.0.0.1/24",
          "\"10.0.0.1/24\" has a prefix length; expected only the host's address, such as "
          "\"192.168.4.1\""},
@@ -184,13 +184,13 @@ static void test_addresses_of_vips(void **state)
     (void)state;
 #define EDGE " is the network or broadcast address of its subnet; use a host address"
     static const struct value values[] = {
-        {"address", "10.0.0.1/1", NULL},
-        {"address", "10.0.0.1/32", NULL},
-        {"address", "10.0.0.0/31", NULL},
-        {"address", "10.0.0.255/31", NULL},
-        {"address", "10.0.0.0", NULL},
-        {"address", "2001:db8::/64", NULL},
-        {"address", "2001:db8::1/128", NULL},
+        {"address", "10.0.0.1/1", nullptr},
+        {"address", "10.0.0.1/32", nullptr},
+        {"address", "10.0.0.0/31", nullptr},
+        {"address", "10.0.0.255/31", nullptr},
+        {"address", "10.0.0.0", nullptr},
+        {"address", "2001:db8::/64", nullptr},
+        {"address", "2001:db8::1/128", nullptr},
         {"address", "10.0.0.1/0",
          "\"10.0.0.1/0\" has an invalid prefix length; expected /1 to /32"},
         {"address", "10.0.0.1/33",
@@ -225,8 +225,8 @@ static void test_vip_keys_at_both_ends(void **state)
     (void)state;
 #define NO_INTERFACE " is not an interface name; expected 1 to 15 bytes without spaces, / or :"
     static const struct value values[] = {
-        {"interface", "e", NULL},
-        {"interface", "enp0s31f6.12345", NULL},
+        {"interface", "e", nullptr},
+        {"interface", "enp0s31f6.12345", nullptr},
         {"interface", "enp0s31f6.123456",
          "\"enp0s31f6.123456\"" NO_INTERFACE
          " (instead of a longer altname, use the name that 'ip link' shows first)"},
@@ -235,39 +235,39 @@ static void test_vip_keys_at_both_ends(void **state)
         {"interface", "a/b", "\"a/b\"" NO_INTERFACE},
         {"interface", "a b", "\"a b\"" NO_INTERFACE},
         {"interface", "..", "\"..\"" NO_INTERFACE},
-        {"mode", "available", NULL},
-        {"mode", "quorum", NULL},
-        {"mode", "Quorum", NULL},
+        {"mode", "available", nullptr},
+        {"mode", "quorum", nullptr},
+        {"mode", "Quorum", nullptr},
         {"mode", "master", "\"master\" is not a mode; expected \"available\" or \"quorum\""},
-        {"lease", "30ms", NULL},
-        {"lease", "10s", NULL},
+        {"lease", "30ms", nullptr},
+        {"lease", "10s", nullptr},
         {"lease", "29ms", "29ms" OUT "30ms to 10s"},
         {"lease", "11s", "11s" OUT "30ms to 10s"},
-        {"preempt", "on", NULL},
+        {"preempt", "on", nullptr},
         {"preempt", "nopreempt", "\"nopreempt\"" NO_BOOLEAN},
-        {"preempt_delay", "0s", NULL},
-        {"preempt_delay", "60m", NULL},
-        {"preempt_delay", "1h", NULL},
+        {"preempt_delay", "0s", nullptr},
+        {"preempt_delay", "60m", nullptr},
+        {"preempt_delay", "1h", nullptr},
         {"preempt_delay", "61m", "61m" OUT "0ms to 60m"},
         {"preempt_delay", "00s", "\"00s\"" NO_SPAN "0ms to 60m"},
-        {"kernel_lease", "off", NULL},
-        {"kernel_lease", "1s", NULL},
-        {"kernel_lease", "2000ms", NULL},
-        {"kernel_lease", "60m", NULL},
+        {"kernel_lease", "off", nullptr},
+        {"kernel_lease", "1s", nullptr},
+        {"kernel_lease", "2000ms", nullptr},
+        {"kernel_lease", "60m", nullptr},
         {"kernel_lease", "0s", "0s" OUT "1s to 60m"},
         {"kernel_lease", "61m", "61m" OUT "1s to 60m"},
         {"kernel_lease", "1500ms", "1500ms is not valid; expected whole seconds or \"off\""},
-        {"announce_refresh", "1s", NULL},
-        {"announce_refresh", "60m", NULL},
-        {"service_stop_timeout", "0s", NULL},
+        {"announce_refresh", "1s", nullptr},
+        {"announce_refresh", "60m", nullptr},
+        {"service_stop_timeout", "0s", nullptr},
         {"service_stop_timeout", "61m", "61m" OUT "0ms to 60m"},
-        {"keep_connections", "0s", NULL},
-        {"keep_connections", "24h", NULL},
+        {"keep_connections", "0s", nullptr},
+        {"keep_connections", "24h", nullptr},
         {"keep_connections", "1441m", "1441m" OUT "0ms to 1440m"},
-        {"allow_two_servers", "yes", NULL},
-        {"source", "yes", NULL},
-        {"mac", "00:00:5E:00:01:33", NULL},
-        {"mac", "none", NULL},
+        {"allow_two_servers", "yes", nullptr},
+        {"source", "yes", nullptr},
+        {"mac", "00:00:5E:00:01:33", nullptr},
+        {"mac", "none", nullptr},
         {"mac", "02:00:5e:10:00", "\"02:00:5e:10:00\"" NO_MAC},
         {"mac", "2:0:5e:10:0:1", "\"2:0:5e:10:0:1\"" NO_MAC},
         {"mac", "02:00:5e:10:00:012", "\"02:00:5e:10:00:012\"" NO_MAC},
@@ -287,8 +287,8 @@ static void test_priority_on_a_vip_at_both_ends(void **state)
 {
     (void)state;
     static const struct value values[] = {
-        {"priority", "1", NULL},
-        {"priority", "255", NULL},
+        {"priority", "1", nullptr},
+        {"priority", "255", nullptr},
         {"priority", "0", "0" OUT "1 to 255"},
         {"priority", "256", "256" OUT "1 to 255"},
     };

@@ -31,7 +31,7 @@ static bool accepts(const char *line)
 
     (void)snprintf(text, sizeof text, "cluster = c\nvip web { address = 10.0.0.9 }\n%s\n", line);
     write_temporary(path, text);
-    const int result = conf_read_file(path, NULL, &conf, &error);
+    const int result = conf_read_file(path, nullptr, &conf, &error);
 
     (void)unlink(path);
     return result == 0;
@@ -92,7 +92,7 @@ static void test_a_mistake_is_refused_without_the_url(void **state)
     };
 
     for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++)
-        if (accepts(lines[i]) || strstr(error.text, "k3x9") != NULL)
+        if (accepts(lines[i]) || strstr(error.text, "k3x9") != nullptr)
             fail_msg("%s: %s", lines[i], error.text);
 }
 
@@ -153,5 +153,5 @@ int main(void)
         cmocka_unit_test(test_only_the_shipped_script_with_a_url_becomes_the_webhook),
     };
 
-    return cmocka_run_group_tests_name("conf_webhook", tests, NULL, NULL);
+    return cmocka_run_group_tests_name("conf_webhook", tests, nullptr, nullptr);
 }

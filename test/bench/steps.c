@@ -30,7 +30,8 @@ void bench_beat(struct host *host, struct mono now, struct sent *ret);
 void bench_datagram(struct host *host, struct mono now, const struct datagram *datagram,
                     struct message_in *message);
 
-__attribute__((noinline)) void bench_beat(struct host *host, struct mono now, struct sent *ret)
+[[gnu::noinline]]
+void bench_beat(struct host *host, struct mono now, struct sent *ret)
 {
     static struct datagram made[EGRESS_DATAGRAMS_MAX];
     const struct event event = {.type = EVENT_BEAT, .now = now, .raw = now};
@@ -56,9 +57,9 @@ static void receive(struct host *host, struct mono now, const struct datagram *d
         core_step(host->core, &event, host->actions);
 }
 
-__attribute__((noinline)) void bench_datagram(struct host *host, struct mono now,
-                                              const struct datagram *datagram,
-                                              struct message_in *message)
+[[gnu::noinline]]
+void bench_datagram(struct host *host, struct mono now, const struct datagram *datagram,
+                    struct message_in *message)
 {
     receive(host, now, datagram, message);
 }

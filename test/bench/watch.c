@@ -37,7 +37,7 @@
 #define PARKED_LABEL   "vipgossip"
 #define ALL_NAMESPACES "all namespaces" /* in an error that concerns no single one */
 
-static _Noreturn void fail(const char *what, const char *name)
+[[noreturn]] static void fail(const char *what, const char *name)
 {
     (void)fprintf(stderr, "vg-watch: %s: %s: %s\n", name, what, strerror(errno));
     exit(1);

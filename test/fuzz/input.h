@@ -14,7 +14,7 @@
 /* What a fuzzer proves. On in every build; says what broke, and stops. */
 #define MUST(condition) ((condition) ? (void)0 : input_broken(#condition, __FILE__, __LINE__))
 
-static inline _Noreturn void input_broken(const char *condition, const char *file, int line)
+[[noreturn]] static inline void input_broken(const char *condition, const char *file, int line)
 {
     (void)fprintf(stderr, "%s:%d: broken: %s\n", file, line, condition);
     abort();

@@ -6,7 +6,8 @@
 
 #include "log/log.h"
 
-static void make(const char *format, va_list arguments) __attribute__((format(printf, 1, 0)));
+[[gnu::format(printf, 1, 0)]]
+static void make(const char *format, va_list arguments);
 
 static void make(const char *format, va_list arguments)
 {

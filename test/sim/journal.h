@@ -34,8 +34,8 @@ struct journal {
 
 /* Starts a new run. */
 void journal_begin(struct journal *journal, FILE *echo);
-void journal_say(struct journal *journal, uint64_t now_ns, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+void journal_say(struct journal *journal, uint64_t now_ns, const char *format, ...);
 /* Prints the most recent lines, oldest first. */
 void journal_print(const struct journal *journal, FILE *to);
 

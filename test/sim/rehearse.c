@@ -29,8 +29,8 @@ struct rehearsal {
     uint64_t vacant_since_ns[VIPS_MAX];
 };
 
-static void say(const struct rehearsal *rehearsal, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+static void say(const struct rehearsal *rehearsal, const char *format, ...);
 
 static void say(const struct rehearsal *rehearsal, const char *format, ...)
 {

@@ -50,8 +50,8 @@ enum outcome http_reject(struct call *call, long status, const char *code, const
 void http_throttle(struct call *call, int64_t seconds);
 
 /* Sets call->error and returns `outcome`. A message that contains a secret is suppressed. */
-enum outcome http_fail(struct call *call, enum outcome outcome, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+enum outcome http_fail(struct call *call, enum outcome outcome, const char *format, ...);
 
 /* Returns true if `text` is safe in a header or URL: non-empty printable ASCII without blanks. */
 bool http_is_word(const char *text);

@@ -18,8 +18,9 @@ struct rest_reply {
 };
 
 /* Sends a GET, or a POST if there is a `body`. Returns OUTCOME_DONE for a status of 2xx. */
+[[gnu::format(printf, 4, 5)]]
 enum outcome rest_send(struct call *call, const char *body, struct rest_reply *ret,
-                       const char *path, ...) __attribute__((format(printf, 4, 5)));
+                       const char *path, ...);
 
 /* Sets move->place and move->owner from the id of the server that has the address, which may be
  * null. */

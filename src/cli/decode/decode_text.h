@@ -20,9 +20,8 @@ void decode_text_captured(const struct decode_text *text, uint64_t number,
                           const struct captured *captured);
 void decode_text_header(const struct decode_text *text, const struct header *header);
 void decode_text_parcel(const struct decode_text *text, const struct inspect_parcel *parcel);
-__attribute__((format(printf, 3, 4))) void decode_text_line(const struct decode_text *text,
-                                                            const char *label, const char *format,
-                                                            ...);
+[[gnu::format(printf, 3, 4)]]
+void decode_text_line(const struct decode_text *text, const char *label, const char *format, ...);
 /* Prints all items of a datagram, and checks their signatures with `keyring`. */
 void decode_text_items(const struct decode_text *text, uint32_t sender,
                        const struct inspect_items *items, const struct keyring *keyring);

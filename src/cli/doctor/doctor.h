@@ -145,11 +145,11 @@ struct doctor {
 /* --- findings, doctor_finding.c --- */
 
 /* Adds a finding. It replaces less severe findings, and is appended to equally severe ones. */
-void doctor_say(struct doctor_line *line, enum doctor_result result, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+void doctor_say(struct doctor_line *line, enum doctor_result result, const char *format, ...);
 /* Adds the remedy for the last finding: a sentence without its full stop. */
-void doctor_remedy(struct doctor_line *line, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+void doctor_remedy(struct doctor_line *line, const char *format, ...);
 
 /* --- remedies that depend on the deployment, doctor_finding.c --- */
 
@@ -187,12 +187,12 @@ struct doctor_path {
 struct doctor_path doctor_locate(const struct doctor *doctor, const char *path);
 /* Reads a file as a string, without its last newline. Returns false and "" if that fails. `format`
  * yields an absolute path. */
-bool doctor_read(const struct doctor *doctor, char *text, size_t size, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+[[gnu::format(printf, 4, 5)]]
+bool doctor_read(const struct doctor *doctor, char *text, size_t size, const char *format, ...);
 bool doctor_exists(const struct doctor *doctor, const char *path);
 /* Returns the number in a file, or -1. */
-long doctor_read_number(const struct doctor *doctor, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+long doctor_read_number(const struct doctor *doctor, const char *format, ...);
 /* Copies the value of the last "KEY=value" line. If there is none, leaves `value` alone and returns
  * false. */
 bool doctor_find_value(const char *text, const char *key, char *value, size_t size);

@@ -62,8 +62,9 @@ static void set_addresses(const struct snapshot *facts, const struct snapshot_vi
 
 /* Sets the environment and executes the program, in the child process. `is_lost` means that the
  * daemon no longer replies, so the status is the last one received. */
-static _Noreturn void exec_program(const struct follower *follower, const struct notified *notified,
-                                   const struct snapshot_vip *vip, bool is_lost)
+[[noreturn]] static void exec_program(const struct follower *follower,
+                                      const struct notified *notified,
+                                      const struct snapshot_vip *vip, bool is_lost)
 {
     const struct snapshot *facts = follower->facts;
     const struct invocation *invocation = follower->invocation;

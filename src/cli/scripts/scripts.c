@@ -76,8 +76,8 @@ static bool become_user(const char *name)
 
 /* Executes the program as its user. Standard output is discarded, because a check may print every
  * second; errors go to the log. */
-static _Noreturn void become_program(const struct script_request *request, bool *has_started,
-                                     FILE *log)
+[[noreturn]] static void become_program(const struct script_request *request, bool *has_started,
+                                        FILE *log)
 {
     const int null = open("/dev/null", O_RDWR | O_CLOEXEC);
 

@@ -211,8 +211,8 @@ static void on_sweep(uv_timer_t *timer)
     run_http(server);
 }
 
-__attribute__((format(printf, 2, 0))) static void log_http_error(void *arg, const char *format,
-                                                                 va_list arguments)
+[[gnu::format(printf, 2, 0)]]
+static void log_http_error(void *arg, const char *format, va_list arguments)
 {
     char text[256];
 

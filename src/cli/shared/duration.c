@@ -24,7 +24,8 @@ static const struct scale scales[] = {
     {60, "m", 1, "s"},
 };
 
-__attribute__((format(printf, 1, 2))) static struct duration_text print(const char *format, ...)
+[[gnu::format(printf, 1, 2)]]
+static struct duration_text print(const char *format, ...)
 {
     struct duration_text ret;
     va_list arguments;

@@ -69,7 +69,7 @@ static int fork_named(struct parent *parent, struct child *child, const struct c
 }
 
 /* Executes the program in the child. If `error` is set or the exec fails, logs that and exits. */
-static _Noreturn void execute(const struct launch_program *program, int error)
+[[noreturn]] static void execute(const struct launch_program *program, int error)
 {
     if (error == 0)
         error = launch_exec(program);
@@ -159,7 +159,7 @@ static int start_gateway(struct parent *parent)
     return result < 0 ? -1 : 0;
 }
 
-static _Noreturn void exec_engine(struct parent *parent, const char *path)
+[[noreturn]] static void exec_engine(struct parent *parent, const char *path)
 {
     const struct child *child = &parent->children[CHILD_ENGINE];
     const bool waits = parent->setup->waits != 0;
@@ -226,7 +226,7 @@ static int start_engine_with_keys(struct parent *parent)
     return result;
 }
 
-static _Noreturn void exec_checker(const struct parent *parent)
+[[noreturn]] static void exec_checker(const struct parent *parent)
 {
     const struct child *child = &parent->children[CHILD_CHECKER];
     const bool is_in_container = (parent->setup->deployment & IPC_IN_CONTAINER) != 0;
@@ -271,7 +271,7 @@ static int open_ledger(const struct parent *parent)
 }
 
 /* state_dir belongs to root or to the daemon's user, so the ledger is opened as its owner. */
-static _Noreturn void exec_webhook(const struct parent *parent)
+[[noreturn]] static void exec_webhook(const struct parent *parent)
 {
     const struct child *child = &parent->children[CHILD_WEBHOOK];
     struct stat status;

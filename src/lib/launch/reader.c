@@ -39,7 +39,7 @@ static void write_report(int fd, const struct reader_job *job)
 }
 
 /* The child dies with its parent, because it could otherwise block on a pipe forever. */
-static _Noreturn void child_main(int fd, const struct reader_job *job, pid_t parent)
+[[noreturn]] static void child_main(int fd, const struct reader_job *job, pid_t parent)
 {
     if (prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0) < 0 || getppid() != parent)
         _exit(1);

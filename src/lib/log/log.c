@@ -203,9 +203,9 @@ static void write_or_drop(enum log_level level, const char *text)
 }
 
 /* Preserves errno, so that a caller may log before testing it. `fields` may be nullptr. */
-__attribute__((format(printf, 3, 0))) static void log_line(enum log_level level,
-                                                           const struct log_field *fields,
-                                                           const char *format, va_list arguments)
+[[gnu::format(printf, 3, 0)]]
+static void log_line(enum log_level level, const struct log_field *fields, const char *format,
+                     va_list arguments)
 {
     const int errno_before = errno;
     char text[LOG_LINE_MAX];

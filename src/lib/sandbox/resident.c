@@ -45,7 +45,8 @@ static bool stack_has_room(void)
 
 /* Extends the stack's mapping, so that the lock covers later calls. The upper half gets its pages
  * now, because during a failover the kernel might first have to free some. */
-__attribute__((noinline)) static void extend_stack(void)
+[[gnu::noinline]]
+static void extend_stack(void)
 {
     char reserve[STACK_BYTES];
 

@@ -3,7 +3,8 @@
  * the core's rules, and would spend much of their time in libsodium. */
 #include "cheap.h"
 
-__attribute__((constructor)) static void enable_cheap_hash(void)
+[[gnu::constructor]]
+static void enable_cheap_hash(void)
 {
     cheap_enable();
 }

@@ -27,5 +27,5 @@ void *arena_alloc(struct arena *arena, size_t size);
 /* Returns a NUL-terminated copy of the text. On failure returns "" and sets arena->is_full. */
 const char *arena_text(struct arena *arena, const char *text, size_t length);
 
-const char *arena_format(struct arena *arena, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+const char *arena_format(struct arena *arena, const char *format, ...);

@@ -53,12 +53,12 @@ struct notes {
 void note_step(struct note_steps *steps, const char *text);
 
 /* Adds a note, unless its subject already has the same one. */
-void note_add(struct notes *notes, const struct note *what, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+void note_add(struct notes *notes, const struct note *what, const char *format, ...);
 
 /* Makes the conversion fail. Only the first reason is kept. `place` may be nullptr. */
-void note_refuse(struct notes *notes, const struct place *place, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+void note_refuse(struct notes *notes, const struct place *place, const char *format, ...);
 
 /* Returns why the conversion fails, or nullptr. A full arena is such a reason too. */
 const char *note_find_refusal(const struct notes *notes);

@@ -14,7 +14,7 @@
 
 /* Runs in a fork of the checker, so it may call only async-signal-safe functions. Like the checker
  * it ignores SIGTERM, which lets a program print while systemd stops both. */
-static _Noreturn void discard_input(void)
+[[noreturn]] static void discard_input(void)
 {
     char bytes[64 * 1024];
 
@@ -37,7 +37,7 @@ static void detach(int fd)
 }
 
 /* Forks a second time, so that the sink is not the checker's child. Exits with 0 or an errno. */
-static _Noreturn void fork_sink(int fd)
+[[noreturn]] static void fork_sink(int fd)
 {
     struct launch_process sink;
     const int result = launch_fork(&sink);

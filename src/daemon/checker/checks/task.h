@@ -75,15 +75,15 @@ void task_run_now(struct task *task);
 void task_run_within(struct task *task, uint64_t wait_ns);
 
 /* Ends the current run and reports its result. `detail` is shown to the operator. */
-void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+void task_done(struct task *task, enum ipc_outcome outcome, const char *detail, ...);
 
 /* Reports a result without ending the current run, if there is one. */
 void task_report(struct task *task, enum ipc_outcome outcome, const char *detail);
 
 /* Sets the result to report if the current run times out. */
-void task_set_timeout_result(struct task *task, enum ipc_outcome outcome, const char *detail, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+void task_set_timeout_result(struct task *task, enum ipc_outcome outcome, const char *detail, ...);
 
 extern const struct task_kind check_container, check_dns, check_docker, check_exec, check_gateway,
     check_http, check_interface, check_process, check_tcp;

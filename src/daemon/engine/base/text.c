@@ -194,8 +194,8 @@ bool cause_check_applies(const struct conf *conf, const struct conf_check *check
     return check->vips == 0 || (check->vips & conf_vip_group(conf, vip)) != 0;
 }
 
-__attribute__((format(printf, 3, 4))) static void set_cause(struct cause *cause, enum reason reason,
-                                                            const char *format, ...)
+[[gnu::format(printf, 3, 4)]]
+static void set_cause(struct cause *cause, enum reason reason, const char *format, ...)
 {
     va_list arguments;
 

@@ -19,7 +19,8 @@ struct names {
     char text[VERDICT_TEXT];
 };
 
-__attribute__((format(printf, 2, 3))) static void append(char *text, const char *format, ...)
+[[gnu::format(printf, 2, 3)]]
+static void append(char *text, const char *format, ...)
 {
     va_list arguments;
 

@@ -20,8 +20,8 @@ struct conf_place {
 
 /* Writes "FILE:LINE: KEY: message" without control characters and secrets. Returns -1. A caller
  * that only tests a value passes nullptr as the place. */
-int conf_fail(const struct conf_place *place, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+int conf_fail(const struct conf_place *place, const char *format, ...);
 /* Redacts any secret from `source` that the error message quotes only in part. */
 void conf_fail_hide(struct conf_error *error, const char *source);
 /* Reports the errno of a failed open(), with a remedy for missing permissions. Returns -1. */
@@ -35,8 +35,8 @@ struct notes {
     void *arg;
 };
 
-void conf_note(const struct notes *notes, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+void conf_note(const struct notes *notes, const char *format, ...);
 
 /* The best suggestion so far for a misspelt word. Starts zeroed. */
 struct conf_nearest {

@@ -71,7 +71,8 @@ static void run(bool (*child)(void), rlim_t soft, rlim_t hard)
     assert_int_equal(status, 0);
 }
 
-__attribute__((noinline)) static bool deep_frame_is_locked(void)
+[[gnu::noinline]]
+static bool deep_frame_is_locked(void)
 {
     char frame[200 * KIB];
 
@@ -104,7 +105,8 @@ static void test_a_low_soft_limit_is_raised(void **unused)
     run(locks_later_memory, 64 * KIB, USUAL_LIMIT);
 }
 
-__attribute__((noinline)) static void use_much_stack(void)
+[[gnu::noinline]]
+static void use_much_stack(void)
 {
     char frame[2 * MIB];
 

@@ -59,7 +59,8 @@ struct invocation {
 };
 
 /* Prints "vipgossip: ", the message and a newline. */
-void cli_error(FILE *err, const char *format, ...) __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+void cli_error(FILE *err, const char *format, ...);
 
 /* Calls cli_error(), and yields `result`. */
 #define CLI_FAIL(result, ...) (cli_error(__VA_ARGS__), (result))

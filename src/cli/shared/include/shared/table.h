@@ -37,8 +37,8 @@ struct table {
 void table_init(struct table *table, const char *const headings[], size_t columns);
 
 /* Fills the next cell, from left to right and from top to bottom. */
-void table_add(struct table *table, enum colour colour, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+void table_add(struct table *table, enum colour colour, const char *format, ...);
 
 /* Hides columns of a filled table so that it fits into `room` characters. `optional` lists the
  * headings of those that may go, the most useful first, and ends with nullptr. */
@@ -55,7 +55,8 @@ size_t wrap_columns(FILE *out);
 
 /* Prints a line of prose, without control characters. On a terminal, or if COLUMNS is set, it is
  * wrapped and indented. Text in single quotes or braces is never broken, so it can be copied. */
-void wrap_print(FILE *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+void wrap_print(FILE *out, const char *format, ...);
 /* Ends a line of `used` columns with `text`, which has no newline, and wraps it likewise. */
 void wrap_continue(FILE *out, size_t used, const char *text);
 /* Does the same, but aligns further lines with the first word of `text`. */

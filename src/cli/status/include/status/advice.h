@@ -14,7 +14,8 @@ struct advice_text {
     char text[1280];
 };
 
-struct advice_text advice_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]]
+struct advice_text advice_format(const char *format, ...);
 
 /* In place of a node's name. */
 #define ADVICE_EACH "each node"

@@ -14,5 +14,5 @@ struct conf_error {
 };
 
 /* Replaces the message, and returns -1. */
-int conf_error_set(struct conf_error *error, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[gnu::format(printf, 2, 3)]]
+int conf_error_set(struct conf_error *error, const char *format, ...);

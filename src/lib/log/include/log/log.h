@@ -24,11 +24,16 @@ void log_set_level(enum log_level level);
 /* Returns the level with that name, such as "warning", or -1. */
 int log_level_parse(const char *text);
 
-void log_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
-void log_warning(const char *format, ...) __attribute__((format(printf, 1, 2)));
-void log_notice(const char *format, ...) __attribute__((format(printf, 1, 2)));
-void log_info(const char *format, ...) __attribute__((format(printf, 1, 2)));
-void log_debug(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]]
+void log_error(const char *format, ...);
+[[gnu::format(printf, 1, 2)]]
+void log_warning(const char *format, ...);
+[[gnu::format(printf, 1, 2)]]
+void log_notice(const char *format, ...);
+[[gnu::format(printf, 1, 2)]]
+void log_info(const char *format, ...);
+[[gnu::format(printf, 1, 2)]]
+void log_debug(const char *format, ...);
 
 /*
  * log_fields() adds journal fields to a line, for `journalctl NAME=VALUE`. The fields are dropped
@@ -43,8 +48,8 @@ struct log_field {
 };
 
 void log_open_journal(const char *path);
-void log_fields(enum log_level level, const struct log_field *fields, const char *format, ...)
-    __attribute__((format(printf, 3, 4)));
+[[gnu::format(printf, 3, 4)]]
+void log_fields(enum log_level level, const struct log_field *fields, const char *format, ...);
 
 /* Redirects log_error() into the buffer `text`, where each message replaces the last. This lets a
  * child pass its error to the parent. nullptr restores standard error. */

@@ -10,18 +10,18 @@
 #include <stddef.h>
 
 /* Appends as much as fits. */
-__attribute__((format(printf, 3, 4))) bool buffer_append(char *text, size_t size,
-                                                         const char *format, ...);
-__attribute__((format(printf, 3, 0))) bool buffer_vappend(char *text, size_t size,
-                                                          const char *format, va_list arguments);
+[[gnu::format(printf, 3, 4)]]
+bool buffer_append(char *text, size_t size, const char *format, ...);
+[[gnu::format(printf, 3, 0)]]
+bool buffer_vappend(char *text, size_t size, const char *format, va_list arguments);
 
 /* Appends as much as fits, and ends a truncated string with "...". */
-__attribute__((format(printf, 3, 4))) bool buffer_append_or_mark(char *text, size_t size,
-                                                                 const char *format, ...);
+[[gnu::format(printf, 3, 4)]]
+bool buffer_append_or_mark(char *text, size_t size, const char *format, ...);
 
 /* Appends everything or nothing. Use it where a fragment would do harm, such as in a command. */
-__attribute__((format(printf, 3, 4))) bool buffer_append_whole(char *text, size_t size,
-                                                               const char *format, ...);
+[[gnu::format(printf, 3, 4)]]
+bool buffer_append_whole(char *text, size_t size, const char *format, ...);
 
 /* Returns what precedes the next item of a list: `separator`, or "" if `text` is still empty. */
 static inline const char *buffer_separator(const char *text, const char *separator)

@@ -51,7 +51,8 @@ struct host {
     char text[1024];
 };
 
-json_t *parse(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]]
+json_t *parse(const char *format, ...);
 /* Returns a reply to a request that has just been sent. The caller frees its `json`. */
 struct containers_reply reply_of(struct host *host, const json_t *json);
 void take_list(struct host *host, struct containers_reply reply);

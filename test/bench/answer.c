@@ -23,15 +23,13 @@ struct server {
     nfds_t count;
 };
 
-static void leave(int number)
+static void leave(int)
 {
-    (void)number;
     _exit(0);
 }
 
-static void linger(int number)
+static void linger(int)
 {
-    (void)number;
     (void)alarm(1);
 }
 

@@ -62,9 +62,8 @@ struct client {
 
 static volatile sig_atomic_t stop_asked;
 
-static void on_signal(int number)
+static void on_signal(int)
 {
-    (void)number;
     stop_asked = 1;
 }
 

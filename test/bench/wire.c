@@ -89,10 +89,8 @@ static void prepare_relayed(struct bench *bench, unsigned at)
     bench->datagrams[at] = fixture_send(bench->fixture, ALPHA, BETA, &out);
 }
 
-static void prepare_nothing(struct bench *bench, unsigned at)
+static void prepare_nothing(struct bench *, unsigned)
 {
-    (void)bench;
-    (void)at;
 }
 
 static void run_ingress(struct bench *bench, unsigned at)

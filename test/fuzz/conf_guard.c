@@ -104,9 +104,8 @@ static void check_core(const struct conf *conf)
     }
 }
 
-static void note(void *arg, const char *text)
+static void note(void *, const char *text)
 {
-    (void)arg;
     MUST(text[0] != '\0' && strchr(text, '\n') == nullptr);
 }
 

@@ -46,9 +46,8 @@ static void take(struct containers *containers, const struct containers_reply *r
 }
 
 /* Any outcome is possible. */
-static struct probe_result probe(struct probes *probes, const struct probe_target *target)
+static struct probe_result probe(struct probes *, const struct probe_target *target)
 {
-    (void)probes;
     MUST(target->port_count <= IPC_PORTS_MAX);
     return (struct probe_result){(enum probe_outcome)(target->ports[0] % (PROBE_IMPOSSIBLE + 1)), 1,
                                  target->port_count > 0 ? target->ports[0] & 1U : 0};

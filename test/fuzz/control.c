@@ -44,9 +44,8 @@ struct lab {
     struct events events;
 };
 
-static bool on_count(void *arg)
+static bool on_count(void *)
 {
-    (void)arg;
     return false;
 }
 

@@ -209,28 +209,24 @@ static struct nlmsghdr *link_message(struct message *message, const struct fake_
     return begin;
 }
 
-int monitor_open(struct monitor *monitor)
+int monitor_open(struct monitor *)
 {
-    (void)monitor;
     return 0;
 }
 
-void monitor_close(struct monitor *monitor)
+void monitor_close(struct monitor *)
 {
-    (void)monitor;
 }
 
-int monitor_fd(const struct monitor *monitor)
+int monitor_fd(const struct monitor *)
 {
-    (void)monitor;
     return FAKE_MONITOR_FD; /* poll() is the harness's */
 }
 
-int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg)
+int monitor_read(struct monitor *, netlink_visit *visit, void *arg)
 {
     struct fake_kernel *kernel = fake_kernel;
     const bool lost = kernel->news_lost;
-    (void)monitor;
     for (unsigned i = 0; i < kernel->news_count; i++) {
         const struct fake_news *news = &kernel->news[i];
         struct message message;
@@ -285,12 +281,10 @@ static int carry_out(const struct rtnetlink_item *item)
     return 0;
 }
 
-int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *items, size_t count,
-                               uint64_t before_ns)
+int rtnetlink_change_addresses(struct netlink *, struct rtnetlink_item *items, size_t count,
+                               uint64_t)
 {
     int first = 0;
-    (void)netlink;
-    (void)before_ns;
     MUST(count <= RTNETLINK_BATCH_IPV4);
     for (size_t i = 0; i < count; i++) {
         items[i].error = carry_out(&items[i]);
@@ -307,31 +301,26 @@ static bool dump_fails(void)
     return true;
 }
 
-int rtnetlink_dump_addresses(struct netlink *netlink, uint8_t family,
-                             struct netlink_visitor visitor)
+int rtnetlink_dump_addresses(struct netlink *, uint8_t, struct netlink_visitor visitor)
 {
     struct message message;
-    (void)family;
-    (void)netlink;
     for (unsigned i = 0; i < fake_kernel->address_count; i++)
         visitor.visit(visitor.arg, address_message(&message, &fake_kernel->addresses[i], false));
     return dump_fails() ? -EINTR : 0;
 }
 
-int rtnetlink_dump_links(struct netlink *netlink, struct netlink_visitor visitor)
+int rtnetlink_dump_links(struct netlink *, struct netlink_visitor visitor)
 {
     struct message message;
-    (void)netlink;
     for (unsigned i = 0; i < FAKE_LINKS; i++)
         if (fake_kernel->links[i].ifindex != 0)
             visitor.visit(visitor.arg, link_message(&message, &fake_kernel->links[i], false));
     return dump_fails() ? -EINTR : 0;
 }
 
-int rtnetlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret)
+int rtnetlink_get_link(struct netlink *, unsigned ifindex, struct kernel_link *ret)
 {
     struct message message;
-    (void)netlink;
     for (unsigned i = 0; i < FAKE_LINKS; i++)
         if (ifindex != 0 && fake_kernel->links[i].ifindex == ifindex) {
             MUST(kernel_link_parse(link_message(&message, &fake_kernel->links[i], false), ret));
@@ -342,7 +331,7 @@ int rtnetlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_
 
 static const uint8_t gateway_mac[KERNEL_MAC_BYTES] = {2, 0, 0, 0, 1, 1};
 
-int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
+int rtnetlink_dump_routes(struct netlink *, uint8_t family, unsigned ifindex,
                           struct netlink_visitor visitor)
 {
     const uint8_t gateway[16] = {10, 9, 0, 254};
@@ -351,7 +340,6 @@ int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifin
                                  .rtm_protocol = RTPROT_STATIC,
                                  .rtm_type = RTN_UNICAST};
     struct message message;
-    (void)netlink;
     struct nlmsghdr *begin = message_begin(&message, RTM_NEWROUTE, &header, sizeof(header));
     message_put(begin, RTA_GATEWAY, gateway, family == AF_INET ? 4 : 16);
     message_put(begin, RTA_OIF, &ifindex, sizeof(ifindex));
@@ -359,36 +347,27 @@ int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifin
     return 0;
 }
 
-int rtnetlink_add_network(struct netlink *netlink, const struct conf_address *address,
-                          unsigned ifindex)
+int rtnetlink_add_network(struct netlink *, const struct conf_address *, unsigned)
 {
-    (void)netlink;
-    (void)address;
-    (void)ifindex;
     return 0;
 }
 
-int rtnetlink_add_route(struct netlink *netlink, const struct rtnetlink_route *route)
+int rtnetlink_add_route(struct netlink *, const struct rtnetlink_route *)
 {
-    (void)netlink;
-    (void)route;
     return 0;
 }
 
-int rtnetlink_remove_route(struct netlink *netlink, const struct conf_route *route)
+int rtnetlink_remove_route(struct netlink *, const struct conf_route *)
 {
-    (void)netlink;
-    (void)route;
     return -ESRCH;
 }
 
-int rtnetlink_get_neighbour(struct netlink *netlink, const struct conf_address *address,
-                            unsigned ifindex, struct kernel_neighbour *ret)
+int rtnetlink_get_neighbour(struct netlink *, const struct conf_address *address, unsigned ifindex,
+                            struct kernel_neighbour *ret)
 {
     const struct ndmsg header = {
         .ndm_family = address->family, .ndm_ifindex = (int)ifindex, .ndm_state = NUD_REACHABLE};
     struct message message;
-    (void)netlink;
     struct nlmsghdr *begin = message_begin(&message, RTM_NEWNEIGH, &header, sizeof(header));
     message_put(begin, NDA_DST, address->bytes, address->family == AF_INET ? 4 : 16);
     message_put(begin, NDA_LLADDR, gateway_mac, sizeof(gateway_mac));
@@ -396,17 +375,14 @@ int rtnetlink_get_neighbour(struct netlink *netlink, const struct conf_address *
     return 0;
 }
 
-bool rtnetlink_forwards_ipv6(struct netlink *netlink, unsigned ifindex)
+bool rtnetlink_forwards_ipv6(struct netlink *, unsigned ifindex)
 {
-    (void)netlink;
     return ifindex == 2;
 }
 
 /* While the transmit queue is full, the local route is late too. */
-bool rtnetlink_is_local(struct netlink *netlink, const struct conf_address *address,
-                        unsigned ifindex)
+bool rtnetlink_is_local(struct netlink *, const struct conf_address *address, unsigned ifindex)
 {
-    (void)netlink;
     return !fake_kernel->queue_full && find(fake_kernel, address, ifindex) != nullptr;
 }
 
@@ -421,12 +397,8 @@ int packet_open_raw_ip(uint8_t family, int protocol, struct sock_fprog filter)
     return -EPERM;
 }
 
-int packet_accept_mac(int fd, unsigned ifindex, const uint8_t *mac, bool accepts)
+int packet_accept_mac(int, unsigned, const uint8_t *, bool)
 {
-    (void)fd;
-    (void)ifindex;
-    (void)mac;
-    (void)accepts;
     return 0;
 }
 
@@ -447,10 +419,8 @@ static void check_frame(const struct frame *frame)
          conf_address_equal(&binding.address, &FAKE_HOST_ADDRESS));
 }
 
-int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count)
+int packet_send(int, unsigned, struct frame *frames, unsigned count)
 {
-    (void)fd;
-    (void)ifindex;
     MUST(count <= PACKET_FRAMES_MAX);
     for (unsigned i = 0; i < count; i++)
         check_frame(&frames[i]);
@@ -483,9 +453,8 @@ long packet_receive_beacon(int fd, uint8_t family, uint8_t *bytes, size_t size)
     return -EAGAIN;
 }
 
-int packet_receive_request(int fd)
+int packet_receive_request(int)
 {
-    (void)fd;
     return -EAGAIN;
 }
 
@@ -494,11 +463,9 @@ uint32_t packet_address_tail(const struct conf_address *address)
     return address->bytes[0];
 }
 
-long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)
+long packet_receive(int, unsigned, uint8_t *bytes, size_t size)
 {
     const size_t length = fake_kernel->frame_length;
-    (void)fd;
-    (void)ifindex;
     if (length == 0)
         return -EAGAIN;
     if (length == FAKE_FRAME_BYTES)

@@ -32,10 +32,9 @@ static void check(const struct inventory *inventory)
     }
 }
 
-static void on_send(void *arg, const struct ipc_preserve_parcel *parcel)
+static void on_send(void *, const struct ipc_preserve_parcel *parcel)
 {
     struct message message;
-    (void)arg;
     MUST(parcel->node == PEER && message_decode(parcel, &message));
 }
 

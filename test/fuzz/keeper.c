@@ -441,9 +441,8 @@ int __wrap_poll(struct pollfd *sources, nfds_t count, int timeout_ms)
 }
 
 /* Somebody else takes over in this moment [SPEC R44]. */
-unsigned __wrap_will_send(const struct will *will)
+unsigned __wrap_will_send(const struct will *)
 {
-    (void)will;
     MUST(running->keeper.engine.has_ended && running->turns % 3 != 2);
     check(running, true);
     return 1;

@@ -30,18 +30,14 @@ DEFINE(log_notice)
 DEFINE(log_info)
 DEFINE(log_debug)
 
-void log_open(const char *program, enum log_level level)
+void log_open(const char *, enum log_level)
 {
-    (void)program;
-    (void)level;
 }
 
-void log_set_level(enum log_level level)
+void log_set_level(enum log_level)
 {
-    (void)level;
 }
 
-void log_from_handler(const char *text)
+void log_from_handler(const char *)
 {
-    (void)text;
 }

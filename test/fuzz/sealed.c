@@ -60,11 +60,10 @@ int __wrap_crypto_sign_detached(unsigned char *signature, unsigned long long *le
 int __wrap_crypto_sign_verify_detached(const unsigned char *signature, const unsigned char *message,
                                        unsigned long long length, const unsigned char *key);
 
-int __wrap_crypto_sign_detached(unsigned char *signature, unsigned long long *length,
+int __wrap_crypto_sign_detached(unsigned char *signature, unsigned long long *,
                                 const unsigned char *message, unsigned long long message_length,
                                 const unsigned char *secret)
 {
-    (void)length;
     /* libsodium keeps the public key in the second half of the secret one. */
     return crypto_generichash(signature, SIGNATURE_BYTES, message, message_length,
                               secret + KEY_BYTES, KEY_BYTES);

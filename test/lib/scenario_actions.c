@@ -73,9 +73,8 @@ static void run_cut(struct scenario *scenario, const struct scenario_step *step)
     set_cut(scenario, step, true);
 }
 
-static void run_heal_all(struct scenario *scenario, const struct scenario_step *step)
+static void run_heal_all(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     for (uint8_t a = 0; a < scenario->node_count; a++) {
         for (uint8_t b = 0; b < scenario->node_count; b++) {
             cluster_cut(scenario->cluster, a, b, false);

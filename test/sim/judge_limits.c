@@ -14,9 +14,8 @@
 #define ISOLATED_NS  (3 * NS_PER_S)     /* how long isolation outlasts its cause [SPEC R67] */
 #define REFRESH_NS   (60 * NS_PER_S)    /* announce_refresh */
 
-static uint64_t no_time_ns(const struct judge *judge)
+static uint64_t no_time_ns(const struct judge *)
 {
-    (void)judge;
     return 0;
 }
 

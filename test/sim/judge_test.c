@@ -72,9 +72,8 @@ static void begin(enum vip_mode mode)
     hides = true;
 }
 
-static int end(void **state)
+static int end(void **)
 {
-    (void)state;
     cluster_free(cluster);
     return 0;
 }
@@ -119,9 +118,8 @@ static void assert_counted(enum dual_excuse excuse, uint64_t least_ms, uint64_t 
     assert_in_range(journal.tallies[excuse].total_ns, MS(least_ms), MS(most_ms));
 }
 
-static void every_excuse_needs_a_cause_and_ends(void **state)
+static void every_excuse_needs_a_cause_and_ends(void **)
 {
-    (void)state;
     begin(VIP_AVAILABLE);
     run(10000);
     uint64_t now_ns = now_of(&judge);
@@ -135,9 +133,8 @@ static void every_excuse_needs_a_cause_and_ends(void **state)
     }
 }
 
-static void every_other_excuse_needs_a_cause_ends_and_is_counted(void **state)
+static void every_other_excuse_needs_a_cause_ends_and_is_counted(void **)
 {
-    (void)state;
     begin(VIP_AVAILABLE);
     run(300000);
     memset(&journal, 0, sizeof journal);
@@ -155,9 +152,8 @@ static void every_other_excuse_needs_a_cause_ends_and_is_counted(void **state)
     }
 }
 
-static void a_reported_fault_earns_a_back_off_only_with_a_cause(void **state)
+static void a_reported_fault_earns_a_back_off_only_with_a_cause(void **)
 {
-    (void)state;
     const struct change fault = {
         .type = CHANGE_VIP, .to = VIP_FAULT, .reason = REASON_KERNEL_REFUSED};
     const struct cluster_news news = {.type = NEWS_CHANGE, .node = B, .change = &fault};
@@ -169,9 +165,8 @@ static void a_reported_fault_earns_a_back_off_only_with_a_cause(void **state)
     assert_true(judge_covers(&judge, EXCUSE_BACK_OFF, judge.backoff_until_ns));
 }
 
-static void an_isolation_ends_soon_after_the_port_forwards(void **state)
+static void an_isolation_ends_soon_after_the_port_forwards(void **)
 {
-    (void)state;
     begin(VIP_AVAILABLE);
     cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, true);
     isolate(B);
@@ -185,26 +180,23 @@ static void an_isolation_ends_soon_after_the_port_forwards(void **state)
     assert_false(judge_covers(&judge, EXCUSE_ISOLATED, judge.vips[0].isolated_ns[B]));
 }
 
-static void a_killed_holder_keeps_its_address_for_the_kernel_lease(void **state)
+static void a_killed_holder_keeps_its_address_for_the_kernel_lease(void **)
 {
-    (void)state;
     begin(VIP_AVAILABLE);
     kill_a();
     assert_limit(3000, RULE_LEFTOVER);
     assert_counted(DUAL_BOTH_STAND, 2700, 3000);
 }
 
-static void so_it_does_in_mode_quorum(void **state)
+static void so_it_does_in_mode_quorum(void **)
 {
-    (void)state;
     begin(VIP_QUORUM);
     kill_a();
     assert_limit(3000, RULE_LEFTOVER);
 }
 
-static void a_killed_sole_holder_keeps_its_address_for_30_s(void **state)
+static void a_killed_sole_holder_keeps_its_address_for_30_s(void **)
 {
-    (void)state;
     begin(VIP_AVAILABLE);
     isolate(A);
     run(5000);
@@ -213,9 +205,8 @@ static void a_killed_sole_holder_keeps_its_address_for_30_s(void **state)
     assert_counted(DUAL_SOLE_LEFT, 31000, 31700);
 }
 
-static void a_suspension_is_no_excuse_once_it_has_ended(void **state)
+static void a_suspension_is_no_excuse_once_it_has_ended(void **)
 {
-    (void)state;
     begin(VIP_QUORUM);
     cluster_suspend(cluster, A, MS(8000));
     judge_stalls(&judge, A, now_of(&judge) + MS(8000), true);
@@ -244,9 +235,8 @@ static void only_an_earlier_cut_excuses_the_wait_for_an_isolated_holder(void **s
     }
 }
 
-static void a_partition_counts_only_between_the_holders(void **state)
+static void a_partition_counts_only_between_the_holders(void **)
 {
-    (void)state;
     begin(VIP_AVAILABLE);
     isolate(C);
     isolate(B);
@@ -268,9 +258,8 @@ static void configure(uint8_t node, uint8_t other)
     assert_true(cluster_reload(cluster, node));
 }
 
-static void a_configuration_counts_only_between_the_holders(void **state)
+static void a_configuration_counts_only_between_the_holders(void **)
 {
-    (void)state;
     begin(VIP_AVAILABLE);
     isolate(C);
     isolate(B);
@@ -295,9 +284,8 @@ static void stop_node(uint8_t node)
 }
 
 /* A cannot settle without B, which starts with the new voters and a lease that is too short. */
-static void a_shorter_lease_excuses_a_change_of_voters_that_cannot_end(void **state)
+static void a_shorter_lease_excuses_a_change_of_voters_that_cannot_end(void **)
 {
-    (void)state;
     begin(VIP_QUORUM);
     hides = false;
     stop_node(C);
@@ -337,9 +325,8 @@ static void add_c_on(uint8_t node)
     assert_true(cluster_reload(cluster, node));
 }
 
-static void a_changing_node_needs_contact_with_its_former_voters(void **state)
+static void a_changing_node_needs_contact_with_its_former_voters(void **)
 {
-    (void)state;
     begin_without_c();
     start(C);
     add_c_on(A);
@@ -349,9 +336,8 @@ static void a_changing_node_needs_contact_with_its_former_voters(void **state)
     assert_false(judge_hears_majority(&judge, A, 0));
 }
 
-static void only_a_started_node_waits_for_its_peers_to_settle(void **state)
+static void only_a_started_node_waits_for_its_peers_to_settle(void **)
 {
-    (void)state;
     begin_without_c();
     add_c_on(A);
     add_c_on(B);
@@ -363,9 +349,8 @@ static void only_a_started_node_waits_for_its_peers_to_settle(void **state)
     assert_true(judge_hears_majority(&judge, C, 0));
 }
 
-static void that_wait_ends_even_if_the_peers_still_report_a_change(void **state)
+static void that_wait_ends_even_if_the_peers_still_report_a_change(void **)
 {
-    (void)state;
     begin_without_c();
     add_c_on(A);
     add_c_on(B);
@@ -376,9 +361,8 @@ static void that_wait_ends_even_if_the_peers_still_report_a_change(void **state)
     assert_true(judge_hears_majority(&judge, C, 0));
 }
 
-static void a_node_that_waited_for_votes_gets_the_time_for_a_claim(void **state)
+static void a_node_that_waited_for_votes_gets_the_time_for_a_claim(void **)
 {
-    (void)state;
     begin_without_c();
     add_c_on(A);
     add_c_on(B);
@@ -395,9 +379,8 @@ static void a_node_that_waited_for_votes_gets_the_time_for_a_claim(void **state)
     assert_int_equal(judge.broken, RULE_NONE);
 }
 
-static void a_cut_excuses_a_late_move_only_for_one_link_test(void **state)
+static void a_cut_excuses_a_late_move_only_for_one_link_test(void **)
 {
-    (void)state;
     begin(VIP_AVAILABLE);
     judge.tests_links = true;
     cut(A, B, true);
@@ -411,9 +394,8 @@ static void a_cut_excuses_a_late_move_only_for_one_link_test(void **state)
     assert_int_equal(judge.broken, RULE_STILL);
 }
 
-static void a_duplicate_that_never_voted_is_no_excuse(void **state)
+static void a_duplicate_that_never_voted_is_no_excuse(void **)
 {
-    (void)state;
     begin(VIP_QUORUM);
     uint8_t copy = cluster_copy(cluster, C);
     judge_copied(&judge, C, copy);
@@ -437,15 +419,13 @@ static void assert_fallback_is_checked(enum vip_mode mode)
     assert_int_equal(judge.broken, RULE_FALLBACK);
 }
 
-static void a_decision_without_an_event_is_a_violation(void **state)
+static void a_decision_without_an_event_is_a_violation(void **)
 {
-    (void)state;
     assert_fallback_is_checked(VIP_AVAILABLE);
 }
 
-static void a_decision_without_an_event_is_a_violation_in_mode_quorum(void **state)
+static void a_decision_without_an_event_is_a_violation_in_mode_quorum(void **)
 {
-    (void)state;
     assert_fallback_is_checked(VIP_QUORUM);
 }
 

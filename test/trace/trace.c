@@ -61,9 +61,8 @@ static void set_interval(struct scenario *scenario, const struct scenario_step *
     config_of(scenario)->interval_ns = step->values[0];
 }
 
-static void set_no_preempt(struct scenario *scenario, const struct scenario_step *step)
+static void set_no_preempt(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     config_of(scenario)->preempt = false;
 }
 
@@ -72,9 +71,8 @@ static void set_preempt_delay(struct scenario *scenario, const struct scenario_s
     config_of(scenario)->preempt_delay_ns = step->values[0];
 }
 
-static void set_quorum(struct scenario *scenario, const struct scenario_step *step)
+static void set_quorum(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     config_of(scenario)->mode = VIP_QUORUM;
 }
 
@@ -94,31 +92,26 @@ static void set_seed(struct scenario *scenario, const struct scenario_step *step
 }
 
 /* Gives each node one general check, which `unhealthy` and `healthy` control. */
-static void set_checked(struct scenario *scenario, const struct scenario_step *step)
+static void set_checked(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     config_of(scenario)->is_checked = true;
 }
 
 /* Gives each node a Docker check, which cluster_swarm() controls. */
-static void configure_docker(void *arg, uint8_t self, struct core_config *ret)
+static void configure_docker(void *, uint8_t, struct core_config *ret)
 {
-    (void)arg;
-    (void)self;
     ret->check_count = 1;
     ret->first_result_ns = 10 * NS_PER_S;
     ret->checks[0] = (struct core_check){.rise = 1, .fall = 1, .is_general = true};
 }
 
-static void set_docker(struct scenario *scenario, const struct scenario_step *step)
+static void set_docker(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     config_of(scenario)->configure = configure_docker;
 }
 
-static void set_members(struct scenario *scenario, const struct scenario_step *step)
+static void set_members(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     config_of(scenario)->trace_members = true;
 }
 
@@ -247,9 +240,8 @@ static void run_unreachable(struct scenario *scenario, const struct scenario_ste
     cluster_unreachable(scenario->cluster, scenario_node(step, 0), scenario_node(step, 1));
 }
 
-static void run_mark(struct scenario *scenario, const struct scenario_step *step)
+static void run_mark(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     cluster_mark(scenario->cluster);
 }
 
@@ -281,9 +273,8 @@ static void run_verified(struct scenario *scenario, const struct scenario_step *
     fprintf(config_of(scenario)->trace, "\n");
 }
 
-static void run_holders(struct scenario *scenario, const struct scenario_step *step)
+static void run_holders(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     for (uint8_t vip = 0; vip < config_of(scenario)->vip_count; vip++) {
         fprintf(config_of(scenario)->trace, "= vip%u:", vip);
         print_nodes(scenario, cluster_holders(scenario->cluster, vip));
@@ -291,16 +282,14 @@ static void run_holders(struct scenario *scenario, const struct scenario_step *s
     }
 }
 
-static void run_dual(struct scenario *scenario, const struct scenario_step *step)
+static void run_dual(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     fprintf(config_of(scenario)->trace, "= two holders for %.3f ms\n",
             (double)cluster_dual_ns(scenario->cluster) / 1e6);
 }
 
-static void run_gap(struct scenario *scenario, const struct scenario_step *step)
+static void run_gap(struct scenario *scenario, const struct scenario_step *)
 {
-    (void)step;
     fprintf(config_of(scenario)->trace, "= no holder for %.3f ms at most\n",
             (double)cluster_gap_ns(scenario->cluster, 0) / 1e6);
 }

@@ -160,11 +160,10 @@ static size_t parse_addresses(const char *text, struct move ret[CONF_ADDRESSES_M
 
 static volatile sig_atomic_t is_reassert; /* for on_alarm() */
 
-static void on_alarm(int number)
+static void on_alarm(int)
 {
     const char *text = is_reassert != 0 ? IPC_HOOK_UNKNOWN TIMED_OUT : TIMED_OUT;
 
-    (void)number;
     (void)!write(STDOUT_FILENO, text, strlen(text));
     _exit(IPC_HOOK_NOT_MOVED);
 }

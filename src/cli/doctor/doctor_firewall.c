@@ -45,12 +45,11 @@ static bool read_from(json_t *rules, const char *const arguments[], const char *
     return output_close(output) && is_read;
 }
 
-static bool read_json(json_t *rules, const char *program, FILE *output)
+static bool read_json(json_t *rules, const char *, FILE *output)
 {
     json_t *json = json_loadf(output, 0, nullptr);
     const bool is_read = json_array_extend(rules, json_object_get(json, "nftables")) == 0;
 
-    (void)program;
     json_decref(json);
     return is_read;
 }

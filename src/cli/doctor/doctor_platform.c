@@ -131,9 +131,8 @@ void doctor_cloud(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no cloud detected that is known to drop VIP traffic");
 }
 
-void doctor_clock(const struct doctor *doctor, struct doctor_line *line)
+void doctor_clock(const struct doctor *, struct doctor_line *line)
 {
-    (void)doctor;
     doctor_say(line, DOCTOR_OK, "the nodes' clocks need not be synchronised");
 }
 

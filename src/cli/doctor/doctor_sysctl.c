@@ -287,9 +287,8 @@ void doctor_nonlocal_bind(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "%ld: services can bind to the VIP on a standby", value);
 }
 
-void doctor_promote_secondaries(const struct doctor *doctor, struct doctor_line *line)
+void doctor_promote_secondaries(const struct doctor *, struct doctor_line *line)
 {
-    (void)doctor;
     doctor_say(line, DOCTOR_OK,
                "does not matter: a VIP is added as a /32, so it is never a secondary address");
 }

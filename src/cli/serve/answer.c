@@ -63,14 +63,13 @@ static void copy_event(struct http_client *client, size_t *used, char *buffer, s
     }
 }
 
-static ssize_t read_events(void *arg, uint64_t position, char *buffer, size_t size)
+static ssize_t read_events(void *arg, uint64_t, char *buffer, size_t size)
 {
     struct http_client *client = arg;
     const struct upstream *upstream = &client->server->upstream;
     const uint64_t now_ms = uv_now(client->server->loop);
     size_t used = 0;
 
-    (void)position;
     /* A client whose next event has been overwritten in the ring buffer must reconnect. */
     if (client->is_closing || client->event < upstream_first_event(upstream))
         return MHD_CONTENT_READER_END_OF_STREAM;
@@ -285,17 +284,13 @@ static enum MHD_Result refuse_if_invalid(struct http_client *client, const char 
     return MHD_YES;
 }
 
-enum MHD_Result answer_request(void *server, struct MHD_Connection *connection, const char *url,
-                               const char *method, const char *version, const char *upload,
-                               size_t *upload_size, void **context)
+enum MHD_Result answer_request(void *, struct MHD_Connection *connection, const char *url,
+                               const char *method, const char *, const char *, size_t *,
+                               void **context)
 {
     struct http_client *client =
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 
-    (void)server;
-    (void)version;
-    (void)upload;
-    (void)upload_size;
     if (client == nullptr)
         return MHD_NO;
     if (*context == nullptr) { /* first call for this request: only the headers have arrived */

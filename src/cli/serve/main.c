@@ -74,10 +74,8 @@ static int confine_server(void)
     return result == -ENOSYS ? 0 : result;
 }
 
-static void on_signal(uv_poll_t *poll, int status, int events)
+static void on_signal(uv_poll_t *poll, int, int)
 {
-    (void)status;
-    (void)events;
     uv_stop(poll->loop);
 }
 

@@ -36,10 +36,8 @@ static void on_http_timer(uv_timer_t *timer)
     run_http(timer->data);
 }
 
-static void on_traffic(uv_poll_t *poll, int status, int events)
+static void on_traffic(uv_poll_t *poll, int, int)
 {
-    (void)status;
-    (void)events;
     run_http(poll->data);
 }
 
@@ -151,12 +149,10 @@ static void refuse(int fd)
     (void)close(fd);
 }
 
-static void on_accept(uv_poll_t *poll, int status, int events)
+static void on_accept(uv_poll_t *poll, int, int)
 {
     struct server *server = poll->data;
 
-    (void)status;
-    (void)events;
     for (unsigned i = 0; i < ACCEPTS_MAX; i++) {
         struct sockaddr_storage address;
         socklen_t length = sizeof(address);
@@ -212,11 +208,10 @@ static void on_sweep(uv_timer_t *timer)
 }
 
 [[gnu::format(printf, 2, 0)]]
-static void log_http_error(void *arg, const char *format, va_list arguments)
+static void log_http_error(void *, const char *format, va_list arguments)
 {
     char text[256];
 
-    (void)arg;
     (void)vsnprintf(text, sizeof(text), format, arguments);
     text[strcspn(text, "\n")] = '\0';
     log_debug("%s", text);

@@ -45,7 +45,7 @@ static void exchange_stop(struct exchange **exchange)
     *exchange = nullptr;
 }
 
-static void on_readable(uv_poll_t *poll, int status, int events)
+static void on_readable(uv_poll_t *poll, int status, int)
 {
     struct exchange *exchange = poll->data;
     struct client_error error = {
@@ -54,7 +54,6 @@ static void on_readable(uv_poll_t *poll, int status, int events)
     json_t *value;
     int result;
 
-    (void)events;
     while ((result = client_parse(&exchange->client, &value, &error)) == 1) {
         exchange->value(exchange->upstream, value);
         if (uv_is_closing((uv_handle_t *)poll))

@@ -137,9 +137,8 @@ static void add_local_service(struct reader *reader, const struct fields *fields
     reader->options->has_local_service = strcmp(field_at(fields, 0), "host") != 0;
 }
 
-static void add_access_rule(struct reader *reader, const struct fields *fields)
+static void add_access_rule(struct reader *reader, const struct fields *)
 {
-    (void)fields;
     reader->options->has_other_access_rule = true;
 }
 

@@ -225,11 +225,10 @@ static bool on_held_vips(void *arg)
     return true;
 }
 
-static void on_keeper_end(void *arg, int error)
+static void on_keeper_end(void *arg, int)
 {
     struct checker *checker = arg;
 
-    (void)error;
     checker->keeper_done = true;
     if (checker->services.held.serial == 0) /* the keeper has exited without replying */
         services_set_held(&checker->services, &checker->stale_held);

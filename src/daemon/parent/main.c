@@ -17,9 +17,8 @@
 #include <string.h>
 #include <unistd.h>
 
-static void print_note(void *arg, const char *text)
+static void print_note(void *, const char *text)
 {
-    (void)arg;
     printf("note: %s\n", text);
 }
 

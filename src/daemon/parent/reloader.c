@@ -346,9 +346,8 @@ static void handle_report(struct parent *parent)
         fail(parent, error.text);
 }
 
-void reload_log_note(void *arg, const char *text)
+void reload_log_note(void *, const char *text)
 {
-    (void)arg;
     log_warning("%s", text);
 }
 

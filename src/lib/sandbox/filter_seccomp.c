@@ -145,14 +145,13 @@ static char *append_number(char *to, const char *end, unsigned number)
     return append(to, end, digits + at);
 }
 
-static void on_violation(int number, siginfo_t *info, void *context)
+static void on_violation(int number, siginfo_t *info, void *)
 {
     const char *name = sandbox_call_name(info->si_syscall);
     char text[TEXT_MAX];
     const char *end = text + sizeof(text) - 1;
     char *at = append(text, end, "the sandbox does not allow the system call ");
 
-    (void)context;
     at = append(at, end, name != nullptr ? name : "unknown");
     at = append(at, end, " (number ");
     at = append_number(at, end, (unsigned)info->si_syscall);

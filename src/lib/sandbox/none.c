@@ -4,9 +4,8 @@
 
 #include <errno.h>
 
-int sandbox_forbid_files(const char *directory)
+int sandbox_forbid_files(const char *)
 {
-    (void)directory;
     return -ENOSYS;
 }
 
@@ -15,20 +14,17 @@ int sandbox_refuse_io_uring(void)
     return -ENOSYS;
 }
 
-int sandbox_filter_calls(const struct sandbox_list *list)
+int sandbox_filter_calls(const struct sandbox_list *)
 {
-    (void)list;
     return -ENOSYS;
 }
 
-int sandbox_limit_calls(const struct sandbox_list *list)
+int sandbox_limit_calls(const struct sandbox_list *)
 {
-    (void)list;
     return -ENOSYS;
 }
 
-int sandbox_read_only(const char *const *paths)
+int sandbox_read_only(const char *const *)
 {
-    (void)paths;
     return -ENOSYS;
 }

@@ -70,10 +70,8 @@ static void let_stack_grow(void)
 }
 
 /* Reads in what a program or library has in its file. Returns 0 or -errno. */
-static int load_segments(struct dl_phdr_info *object, size_t size, void *arg)
+static int load_segments(struct dl_phdr_info *object, size_t, void *)
 {
-    (void)size;
-    (void)arg;
     for (unsigned i = 0; i < object->dlpi_phnum; i++) {
         const ElfW(Phdr) *segment = &object->dlpi_phdr[i];
         /* NOLINTNEXTLINE(performance-no-int-to-ptr): the loader reports addresses as numbers */

@@ -328,9 +328,8 @@ bool executed_visit_certain(const char *const *arguments, executed_visitor *visi
     return check_command(search, arguments[0], arguments + 1);
 }
 
-static bool is_usable(void *arg, const struct executed_file *file)
+static bool is_usable(void *, const struct executed_file *file)
 {
-    (void)arg;
     if (file->is_only_read)
         return access(file->path, R_OK) == 0;
     return file->path[0] == '/' && is_file(file->path) && access(file->path, X_OK) == 0;

@@ -46,9 +46,8 @@ static uint64_t requests_to(struct cluster *cluster, uint8_t voter)
     return cluster_questions(cluster, 0, voter) - before;
 }
 
-static void test_voters_take_turns_and_no_vote_lapses(void **state)
+static void test_voters_take_turns_and_no_vote_lapses(void **)
 {
-    (void)state;
     for (uint8_t nodes = 3; nodes <= 5; nodes += 2) {
         struct cluster *cluster = start_quorum(nodes);
         for (uint8_t voter = 1; voter < nodes; voter++) {
@@ -64,11 +63,10 @@ static void test_voters_take_turns_and_no_vote_lapses(void **state)
     }
 }
 
-static void test_every_voter_is_asked_if_one_is_dead_or_distant(void **state)
+static void test_every_voter_is_asked_if_one_is_dead_or_distant(void **)
 {
     const struct cluster_conditions far = {.delay_ns = T_NS / 10};
     struct cluster *cluster = start_quorum(3);
-    (void)state;
     cluster_set_path(cluster, 2, 0, &far);
     cluster_run(cluster, SETTLE_NS);
     assert_in_range(requests_to(cluster, 1), BEATS - 1, BEATS + 1);
@@ -78,9 +76,8 @@ static void test_every_voter_is_asked_if_one_is_dead_or_distant(void **state)
     cluster_free(cluster);
 }
 
-static void test_a_voter_that_fails_on_its_turn_costs_no_address(void **state)
+static void test_a_voter_that_fails_on_its_turn_costs_no_address(void **)
 {
-    (void)state;
     for (unsigned phase = 0; phase < PHASES; phase++) {
         struct cluster *cluster = start_quorum(3);
         cluster_run(cluster, 2 * T_NS * phase / PHASES);
@@ -95,10 +92,9 @@ static void test_a_voter_that_fails_on_its_turn_costs_no_address(void **state)
 }
 
 /* Whichever voter was asked last, the takeover waits for the lease and for nothing else. */
-static void test_a_failover_takes_as_long_after_either_turn(void **state)
+static void test_a_failover_takes_as_long_after_either_turn(void **)
 {
     uint64_t total_ns = 0;
-    (void)state;
     for (unsigned phase = 0; phase < PHASES; phase++) {
         struct cluster *cluster = start_quorum(3);
         cluster_run(cluster, 2 * T_NS * phase / PHASES + T_NS / PHASES);
@@ -112,10 +108,8 @@ static void test_a_failover_takes_as_long_after_either_turn(void **state)
     assert_in_range(total_ns / PHASES, 19 * T_NS / 10, 2 * T_NS + 5 * NS_PER_MS);
 }
 
-static void pool(void *arg, uint8_t self, struct core_config *config)
+static void pool(void *, uint8_t, struct core_config *config)
 {
-    (void)arg;
-    (void)self;
     config->vips[0].is_pooled = true;
 }
 
@@ -144,10 +138,9 @@ static uint64_t datagrams_per_slow_beat(struct cluster *cluster)
     return (cluster_datagrams(cluster) - before) / 16;
 }
 
-static void test_a_pool_address_needs_fast_heartbeats_only_with_a_standby(void **state)
+static void test_a_pool_address_needs_fast_heartbeats_only_with_a_standby(void **)
 {
     struct cluster *cluster = start_pool(0);
-    (void)state;
     assert_in_range(datagrams_per_slow_beat(cluster), 6, 8);
     run_container(cluster, 2);
     assert_in_range(datagrams_per_slow_beat(cluster), 24, 26);
@@ -155,9 +148,8 @@ static void test_a_pool_address_needs_fast_heartbeats_only_with_a_standby(void *
     cluster_free(cluster);
 }
 
-static void test_a_new_standby_takes_over_as_fast_as_any(void **state)
+static void test_a_new_standby_takes_over_as_fast_as_any(void **)
 {
-    (void)state;
     for (unsigned phase = 0; phase < PHASES; phase++) {
         struct cluster *cluster = start_pool(phase);
         run_container(cluster, 2);
@@ -170,9 +162,8 @@ static void test_a_new_standby_takes_over_as_fast_as_any(void **state)
     }
 }
 
-static void test_a_holder_that_stalled_before_the_standby_came_is_waited_for(void **state)
+static void test_a_holder_that_stalled_before_the_standby_came_is_waited_for(void **)
 {
-    (void)state;
     for (unsigned phase = 0; phase < 2 * PHASES; phase++) {
         const uint8_t next = phase < PHASES ? 0 : 2; /* preferred or not */
         struct cluster *cluster = start_pool(phase);

@@ -172,9 +172,8 @@ static void one_run(uint64_t seed)
     cluster_free(cluster);
 }
 
-static void test_after_any_faults_one_holds_and_all_agree(void **unused)
+static void test_after_any_faults_one_holds_and_all_agree(void **)
 {
-    (void)unused;
     unsigned long first = env_number("VG_SEED", 1);
     unsigned long runs = getenv("VG_SEED") != nullptr ? 1 : env_number("VG_RUNS", 200);
     print_message("seeds %lu to %lu\n", first, first + runs - 1);
@@ -185,9 +184,8 @@ static void test_after_any_faults_one_holds_and_all_agree(void **unused)
 
 /* Deaths, restarts and stops of nodes, up to 10 % loss, and no partition: the address is never on
  * two awake hosts. */
-static void test_without_cuts_two_never_hold(void **unused)
+static void test_without_cuts_two_never_hold(void **)
 {
-    (void)unused;
     for (uint64_t seed = 1; seed <= 60; seed++) {
         struct cluster *cluster = new_cluster(seed, seed % 2 == 0);
         uint8_t nodes = cluster_node_count(cluster);

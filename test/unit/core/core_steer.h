@@ -45,10 +45,8 @@ static inline struct cluster_config ranked(uint64_t seed)
 }
 
 /* For cluster_config.configure. */
-static inline void group_two_vips(void *arg, uint8_t self, struct core_config *ret)
+static inline void group_two_vips(void *, uint8_t, struct core_config *ret)
 {
-    (void)arg;
-    (void)self;
     ret->vips[0].group = ret->vips[1].group = 1;
 }
 

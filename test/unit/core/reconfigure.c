@@ -4,9 +4,8 @@
  */
 #include "core_support.h"
 
-static void test_what_did_not_change_stays_as_it_was_and_the_peers_are_told_at_once(void **unused)
+static void test_what_did_not_change_stays_as_it_was_and_the_peers_are_told_at_once(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = default_config();
     const struct core_reload reload = {0};
@@ -29,9 +28,8 @@ static void test_what_did_not_change_stays_as_it_was_and_the_peers_are_told_at_o
 
 /* Whoever asks before the timer comes gets a record with another seq: what was signed before said
  * something else [SPEC R11]. */
-static void test_the_first_record_after_it_has_a_seq_of_its_own(void **unused)
+static void test_the_first_record_after_it_has_a_seq_of_its_own(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = default_config();
     const struct core_reload reload = {0};
@@ -53,9 +51,8 @@ static void test_the_first_record_after_it_has_a_seq_of_its_own(void **unused)
 }
 
 /* Node 1 goes, and a VIP comes: all the others are known by their slots. */
-static void test_what_stays_is_known_beside_what_goes_and_comes(void **unused)
+static void test_what_stays_is_known_beside_what_goes_and_comes(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = default_config();
     const struct core_reload reload = {.nodes = BIT(1), .vips = BIT(1)};
@@ -80,9 +77,8 @@ static void test_what_stays_is_known_beside_what_goes_and_comes(void **unused)
     free(core);
 }
 
-static void test_a_vip_that_goes_is_released_and_not_claimed_again(void **unused)
+static void test_a_vip_that_goes_is_released_and_not_claimed_again(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record peer = record_of(1, 1, VIP_STANDBY);
     hold(core);
@@ -103,9 +99,8 @@ static void test_a_vip_that_goes_is_released_and_not_claimed_again(void **unused
     free(core);
 }
 
-static void test_other_addresses_are_announced_and_the_vip_stays(void **unused)
+static void test_other_addresses_are_announced_and_the_vip_stays(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = default_config();
     const struct core_reload reload = {0};
@@ -141,9 +136,8 @@ static void hear_host(struct core *core, bool is_router)
                         .frame = {.is_router = is_router, .mac = {2, 0, 0, 0, 0, 9}}});
 }
 
-static void test_a_new_address_that_the_router_has_is_given_up(void **unused)
+static void test_a_new_address_that_the_router_has_is_given_up(void **)
 {
-    (void)unused;
     struct core *core = hold_other_addresses();
     hear_host(core, true);
     assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
@@ -159,9 +153,8 @@ static void test_a_new_address_that_the_router_has_is_given_up(void **unused)
 }
 
 /* The holder defends the VIP against other hosts, and against a router that takes it later. */
-static void test_other_conflicts_do_not_make_a_holder_give_up(void **unused)
+static void test_other_conflicts_do_not_make_a_holder_give_up(void **)
 {
-    (void)unused;
     struct core *core = hold_other_addresses();
     hear_host(core, false);
     run(core, 2 * NS_PER_S);
@@ -187,9 +180,8 @@ static void check_says(struct core *core, uint8_t check, bool passed)
          (struct event){.type = EVENT_CHECK, .check = {.check = check, .passed = passed}});
 }
 
-static void test_a_holder_does_not_give_up_for_a_check_that_was_never_asked(void **unused)
+static void test_a_holder_does_not_give_up_for_a_check_that_was_never_asked(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = with_checks(1);
     const struct core_reload reload = {.checks = BIT(0)};
@@ -205,9 +197,8 @@ static void test_a_holder_does_not_give_up_for_a_check_that_was_never_asked(void
     free(core);
 }
 
-static void test_a_check_that_is_new_to_a_holder_has_failed_after_fall_results(void **unused)
+static void test_a_check_that_is_new_to_a_holder_has_failed_after_fall_results(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = with_checks(1);
     const struct core_reload reload = {.checks = BIT(0)};
@@ -227,9 +218,8 @@ static void test_a_check_that_is_new_to_a_holder_has_failed_after_fall_results(v
     free(core);
 }
 
-static void test_a_failure_of_before_the_reload_counts(void **unused)
+static void test_a_failure_of_before_the_reload_counts(void **)
 {
-    (void)unused;
     struct core_config config = with_checks(1);
     config.checks[0].fall = 2;
     struct core *core = serve_core(&config);
@@ -242,9 +232,8 @@ static void test_a_failure_of_before_the_reload_counts(void **unused)
     free(core);
 }
 
-static void test_a_standby_waits_for_a_new_check_and_a_known_one_keeps_its_result(void **unused)
+static void test_a_standby_waits_for_a_new_check_and_a_known_one_keeps_its_result(void **)
 {
-    (void)unused;
     struct core_config config = with_checks(1);
     struct core *core = serve_core(&config);
     struct core_reload reload = {0};
@@ -267,9 +256,8 @@ static void test_a_standby_waits_for_a_new_check_and_a_known_one_keeps_its_resul
 }
 
 /* Node 1 goes: who was suspected with it, and was heard through it, is neither any more. */
-static void test_nothing_points_to_a_node_that_went(void **unused)
+static void test_nothing_points_to_a_node_that_went(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = default_config();
     const struct core_reload reload = {.nodes = BIT(1)};
@@ -298,9 +286,8 @@ static void take_out_node_1(struct core *core)
 }
 
 /* Nobody hears it any more, and its daemon may run on: a claim would make a second holder. */
-static void test_the_wire_is_asked_before_a_vip_is_taken_over_from_a_node_that_went(void **unused)
+static void test_the_wire_is_asked_before_a_vip_is_taken_over_from_a_node_that_went(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record holder = record_of(1, 1, VIP_HOLDING);
     holder.vips[0].priority = 250;
@@ -316,9 +303,8 @@ static void test_the_wire_is_asked_before_a_vip_is_taken_over_from_a_node_that_w
 }
 
 /* It was handed the VIP, and its kernel may have it before anybody hears of that. */
-static void test_the_wire_is_asked_before_a_vip_is_taken_from_a_claimant_that_went(void **unused)
+static void test_the_wire_is_asked_before_a_vip_is_taken_from_a_claimant_that_went(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record former = record_of(2, 1, VIP_HOLDING);
     struct record claimant = record_of(1, 1, VIP_CLAIMING);
@@ -336,9 +322,8 @@ static void test_the_wire_is_asked_before_a_vip_is_taken_from_a_claimant_that_we
     free(core);
 }
 
-static void test_a_holder_announces_itself_when_a_node_went(void **unused)
+static void test_a_holder_announces_itself_when_a_node_went(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     run(core, 10 * NS_PER_S);
@@ -348,9 +333,8 @@ static void test_a_holder_announces_itself_when_a_node_went(void **unused)
     free(core);
 }
 
-static void test_what_is_being_released_is_not_released_again_for_a_reload(void **unused)
+static void test_what_is_being_released_is_not_released_again_for_a_reload(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     step(core, 1000, (struct event){.type = EVENT_RETIRE, .retire = {.vips = 1}});
@@ -363,9 +347,8 @@ static void test_what_is_being_released_is_not_released_again_for_a_reload(void 
 }
 
 /* Node 2 is asked beside node 1; both stay. */
-static void test_who_is_asked_beside_a_holder_is_asked_on(void **unused)
+static void test_who_is_asked_beside_a_holder_is_asked_on(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = default_config();
     const struct core_reload reload = {0};
@@ -379,9 +362,8 @@ static void test_who_is_asked_beside_a_holder_is_asked_on(void **unused)
 }
 
 /* The engine does not reload what stops; but the core keeps all that it knows. */
-static void test_an_ordered_stop_remembers_what_it_released(void **unused)
+static void test_an_ordered_stop_remembers_what_it_released(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct core_config config = default_config();
     const struct core_reload reload = {0};
@@ -393,9 +375,8 @@ static void test_an_ordered_stop_remembers_what_it_released(void **unused)
     free(core);
 }
 
-static void test_nothing_announces_a_new_address_before_the_router_could_reply(void **unused)
+static void test_nothing_announces_a_new_address_before_the_router_could_reply(void **)
 {
-    (void)unused;
     struct core *core = hold_other_addresses();
     const struct core_config config = core->config;
     step(core, 0, (struct event){.type = EVENT_MAC, .frame.mac = {2, 0, 0, 0, 0, 2}});

@@ -161,16 +161,13 @@ static void check_mode(enum vip_mode mode)
     }
 }
 
-static void test_node_after_node_in_any_order_moves_nothing_and_never_makes_two_holders(
-    void **unused)
+static void test_node_after_node_in_any_order_moves_nothing_and_never_makes_two_holders(void **)
 {
-    (void)unused;
     check_mode(VIP_AVAILABLE);
 }
 
-static void test_node_after_node_in_any_order_is_safe_with_votes_too(void **unused)
+static void test_node_after_node_in_any_order_is_safe_with_votes_too(void **)
 {
-    (void)unused;
     check_mode(VIP_QUORUM);
 }
 

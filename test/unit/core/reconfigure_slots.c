@@ -81,10 +81,9 @@ static void assert_node_1_is_forgotten(const struct core *core)
     assert_int_equal(core->members[1].state, MEMBER_UNKNOWN);
 }
 
-static void test_nothing_is_known_of_a_node_that_went_whoever_has_its_slot(void **unused)
+static void test_nothing_is_known_of_a_node_that_went_whoever_has_its_slot(void **)
 {
     static const uint32_t next[] = {ID_NONE, 2000};
-    (void)unused;
     for (unsigned i = 0; i < 2; i++) {
         struct core *core = core_of_four();
         struct record record = record_of(1, 1, VIP_STANDBY);
@@ -96,9 +95,8 @@ static void test_nothing_is_known_of_a_node_that_went_whoever_has_its_slot(void 
     }
 }
 
-static void test_nobody_is_sent_anything_in_an_empty_slot_or_named_for_it(void **unused)
+static void test_nobody_is_sent_anything_in_an_empty_slot_or_named_for_it(void **)
 {
-    (void)unused;
     struct core *core = core_of_four();
     replace_node_1(core, ID_NONE);
     bool beats = false;
@@ -115,9 +113,8 @@ static void test_nobody_is_sent_anything_in_an_empty_slot_or_named_for_it(void *
 }
 
 /* Else a node that is alone would never be that. */
-static void test_a_hello_does_not_wait_for_an_empty_slot(void **unused)
+static void test_a_hello_does_not_wait_for_an_empty_slot(void **)
 {
-    (void)unused;
     struct core_config config = config_of_four();
     config.nodes[1].id = config.nodes[2].id = ID_NONE;
     struct core *core = start_core(&config);
@@ -132,9 +129,8 @@ static void test_a_hello_does_not_wait_for_an_empty_slot(void **unused)
 }
 
 /* Of five slots two are empty: two votes are a majority of three. */
-static void test_an_empty_slot_is_no_voter(void **unused)
+static void test_an_empty_slot_is_no_voter(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct lease lease = {.granted = {{5}, {0}, {0}, {0}, {7}}};
     config.node_count = 5;
@@ -150,9 +146,8 @@ static void test_an_empty_slot_is_no_voter(void **unused)
 }
 
 /* The vote of a new node is none of the former set, though its slot was that of a former voter. */
-static void test_who_has_the_slot_of_a_former_voter_is_none(void **unused)
+static void test_who_has_the_slot_of_a_former_voter_is_none(void **)
 {
-    (void)unused;
     struct core_config config = config_of_four();
     config.vips[0].mode = VIP_QUORUM;
     config.vips[0].lease_ns = 400 * NS_PER_MS;
@@ -164,9 +159,8 @@ static void test_who_has_the_slot_of_a_former_voter_is_none(void **unused)
 }
 
 /* The same nodes are the same set of voters, whatever slots they have. */
-static void test_a_set_of_voters_is_known_by_its_nodes_alone(void **unused)
+static void test_a_set_of_voters_is_known_by_its_nodes_alone(void **)
 {
-    (void)unused;
     struct core *core = core_of_four();
     replace_node_1(core, ID_NONE);
     struct core_config config = config_of_four();
@@ -187,9 +181,8 @@ static struct core *core_with_two_vips(void)
     return serve_core(&config);
 }
 
-static void test_what_is_known_of_a_vip_goes_with_it(void **unused)
+static void test_what_is_known_of_a_vip_goes_with_it(void **)
 {
-    (void)unused;
     struct core *core = core_with_two_vips();
     const struct core_reload reload = {.vips = BIT(0)};
     core->leases[0].promise = (struct promise){.holder = 1002, .until = MONO_NEVER};
@@ -208,9 +201,8 @@ static void test_what_is_known_of_a_vip_goes_with_it(void **unused)
 }
 
 /* It has no candidate and never speaks of itself, whatever time it gets. */
-static void test_an_empty_slot_of_a_vip_stays_in_standby(void **unused)
+static void test_an_empty_slot_of_a_vip_stays_in_standby(void **)
 {
-    (void)unused;
     struct core *core = core_with_two_vips();
     const struct core_reload reload = {.vips = BIT(0)};
     struct core_config config = core->config;
@@ -231,9 +223,8 @@ static void test_an_empty_slot_of_a_vip_stays_in_standby(void **unused)
 }
 
 /* A record that tells nothing of a link names no VIP, and an empty slot has no name either. */
-static void test_what_is_said_of_no_vip_is_not_said_of_an_empty_slot(void **unused)
+static void test_what_is_said_of_no_vip_is_not_said_of_an_empty_slot(void **)
 {
-    (void)unused;
     struct core_config config = config_of_four();
     config.vip_count = 2;
     config.vips[1] = config.vips[0];
@@ -247,9 +238,8 @@ static void test_what_is_said_of_no_vip_is_not_said_of_an_empty_slot(void **unus
     free(core);
 }
 
-static void test_an_empty_slot_of_a_check_passes_for_ever(void **unused)
+static void test_an_empty_slot_of_a_check_passes_for_ever(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.check_count = 2;
     config.first_result_ns = NS_PER_S;
@@ -262,9 +252,8 @@ static void test_an_empty_slot_of_a_check_passes_for_ever(void **unused)
     free(core);
 }
 
-static void test_a_node_that_is_new_may_hold_something_and_is_asked(void **unused)
+static void test_a_node_that_is_new_may_hold_something_and_is_asked(void **)
 {
-    (void)unused;
     struct core *core = core_of_four();
     const struct core_reload reload = {.nodes = BIT(FOUR)};
     struct core_config config = core->config;

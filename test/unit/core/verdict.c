@@ -61,9 +61,8 @@ static void expect(const struct watch *watch, uint8_t node, const char *verdict,
     assert_string_equal(verdict_name(watch->verdicts[node].value), verdict);
 }
 
-static void test_an_ordinary_move_is_no_outage(void **state)
+static void test_an_ordinary_move_is_no_outage(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 4; seed++) {
         struct watch watch = begin(seed, 3);
         for (unsigned step = 1; step <= 4; step++) {
@@ -82,9 +81,8 @@ static void test_an_ordinary_move_is_no_outage(void **state)
     }
 }
 
-static void test_a_check_that_fails_everywhere_is_an_outage_on_every_node(void **state)
+static void test_a_check_that_fails_everywhere_is_an_outage_on_every_node(void **)
 {
-    (void)state;
     struct watch watch = begin(1, 3);
     for (uint8_t node = A; node <= C; node++) {
         cluster_condition(watch.cluster, node, false, false);
@@ -99,9 +97,8 @@ static void test_a_check_that_fails_everywhere_is_an_outage_on_every_node(void *
     cluster_free(watch.cluster);
 }
 
-static void test_a_drain_is_intended_until_it_causes_an_outage(void **state)
+static void test_a_drain_is_intended_until_it_causes_an_outage(void **)
 {
-    (void)state;
     struct watch watch = begin(1, 2);
     cluster_condition(watch.cluster, B, true, true);
     run(&watch, SECONDS(1));
@@ -114,9 +111,8 @@ static void test_a_drain_is_intended_until_it_causes_an_outage(void **state)
     cluster_free(watch.cluster);
 }
 
-static void test_the_last_survivor_knows_that_it_is_unprotected(void **state)
+static void test_the_last_survivor_knows_that_it_is_unprotected(void **)
 {
-    (void)state;
     for (uint8_t survivor = A; survivor <= C; survivor++) {
         struct watch watch = begin(1, 3);
         for (uint8_t node = A; node <= C; node++) {
@@ -149,9 +145,8 @@ static void drop_heartbeats(struct cluster *cluster, uint8_t node)
     }
 }
 
-static void test_a_standby_that_hears_nobody_cannot_tell(void **state)
+static void test_a_standby_that_hears_nobody_cannot_tell(void **)
 {
-    (void)state;
     void (*const faults[])(struct cluster *, uint8_t) = {block_port, unplug, drop_heartbeats};
     for (size_t fault = 0; fault < sizeof faults / sizeof faults[0]; fault++) {
         for (uint64_t seed = 1; seed <= 3; seed++) {
@@ -169,9 +164,8 @@ static void test_a_standby_that_hears_nobody_cannot_tell(void **state)
     }
 }
 
-static void test_a_holder_that_loses_all_peers_at_once_cannot_tell(void **state)
+static void test_a_holder_that_loses_all_peers_at_once_cannot_tell(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 2; seed++) {
         struct watch watch = begin(seed, 3);
         block_port(watch.cluster, A);
@@ -182,9 +176,8 @@ static void test_a_holder_that_loses_all_peers_at_once_cannot_tell(void **state)
     }
 }
 
-static void test_voters_that_die_in_turn_cost_the_protection_and_then_the_vip(void **state)
+static void test_voters_that_die_in_turn_cost_the_protection_and_then_the_vip(void **)
 {
-    (void)state;
     struct watch watch = begin(2, 3);
     cluster_crash(watch.cluster, C);
     run(&watch, SECONDS(5));
@@ -195,9 +188,8 @@ static void test_voters_that_die_in_turn_cost_the_protection_and_then_the_vip(vo
     cluster_free(watch.cluster);
 }
 
-static void test_an_unreachable_holder_is_an_outage_soon_after_the_first_miss(void **state)
+static void test_an_unreachable_holder_is_an_outage_soon_after_the_first_miss(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 9; seed += 2) {
         struct watch watch = begin(seed, seed == 1 ? 2 : 3);
         struct vip_view view = {0};
@@ -212,9 +204,8 @@ static void test_an_unreachable_holder_is_an_outage_soon_after_the_first_miss(vo
     }
 }
 
-static void test_a_former_holder_that_is_not_heard_is_no_split_brain(void **state)
+static void test_a_former_holder_that_is_not_heard_is_no_split_brain(void **)
 {
-    (void)state;
     struct watch watch = begin(1, 2);
     drop_heartbeats(watch.cluster, B);
     run(&watch, SECONDS(30));
@@ -225,9 +216,8 @@ static void test_a_former_holder_that_is_not_heard_is_no_split_brain(void **stat
     cluster_free(watch.cluster);
 }
 
-static void test_a_stale_report_of_the_former_holder_is_no_split_brain(void **state)
+static void test_a_stale_report_of_the_former_holder_is_no_split_brain(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 15; seed += 2) {
         struct watch watch = begin(seed, 3);
         drop_heartbeats(watch.cluster, C);
@@ -244,9 +234,8 @@ static void test_a_stale_report_of_the_former_holder_is_no_split_brain(void **st
     }
 }
 
-static void test_a_drained_standby_that_would_not_take_over_is_missed(void **state)
+static void test_a_drained_standby_that_would_not_take_over_is_missed(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.node_count = 2;
     config.fail_open = false;
@@ -258,9 +247,8 @@ static void test_a_drained_standby_that_would_not_take_over_is_missed(void **sta
     cluster_free(watch.cluster);
 }
 
-static void test_draining_a_node_without_a_container_is_intended(void **state)
+static void test_draining_a_node_without_a_container_is_intended(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.node_count = 2;
     config.pooled = 1;
@@ -273,9 +261,8 @@ static void test_draining_a_node_without_a_container_is_intended(void **state)
     cluster_free(watch.cluster);
 }
 
-static void test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container(void **state)
+static void test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(2);
     config.pooled = 1;
     struct watch watch = {.cluster = start(&config)};
@@ -296,9 +283,8 @@ static void test_a_standby_that_lacks_only_votes_is_not_said_to_lack_a_container
     cluster_free(watch.cluster);
 }
 
-static void test_the_last_node_cannot_tell_whether_it_is_still_cut_off(void **state)
+static void test_the_last_node_cannot_tell_whether_it_is_still_cut_off(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.paths = PATHS_APART;
     config.has_no_neighbours = true;
@@ -318,9 +304,8 @@ static void test_the_last_node_cannot_tell_whether_it_is_still_cut_off(void **st
     cluster_free(watch.cluster);
 }
 
-static void test_a_witness_cannot_tell_whether_the_holder_is_still_cut_off(void **state)
+static void test_a_witness_cannot_tell_whether_the_holder_is_still_cut_off(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.node_count = 4;
     config.witnesses = BIT(3);
@@ -345,9 +330,8 @@ static void test_a_witness_cannot_tell_whether_the_holder_is_still_cut_off(void 
     cluster_free(watch.cluster);
 }
 
-static void test_a_standby_in_fault_is_not_excused_by_a_node_without_a_container(void **state)
+static void test_a_standby_in_fault_is_not_excused_by_a_node_without_a_container(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(2);
     config.pooled = 1;
     struct watch watch = {.cluster = start(&config)};
@@ -361,9 +345,8 @@ static void test_a_standby_in_fault_is_not_excused_by_a_node_without_a_container
     cluster_free(watch.cluster);
 }
 
-static void test_a_witness_knows_that_the_holder_has_lost_the_gateway(void **state)
+static void test_a_witness_knows_that_the_holder_has_lost_the_gateway(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.witnesses = BIT(C);
     config.paths = PATHS_APART;

@@ -27,9 +27,8 @@ static void see_foreign_host(struct core *core)
     step(core, NS_PER_MS, (struct event){.type = EVENT_FRAME, .frame.mac = {2, [5] = 9}});
 }
 
-static void test_a_local_failure_is_an_outage_only_on_the_holder(void **unused)
+static void test_a_local_failure_is_an_outage_only_on_the_holder(void **)
 {
-    (void)unused;
     struct core *core = first_of(2);
     hold(core);
     hear_standby(core);
@@ -46,9 +45,8 @@ static void test_a_local_failure_is_an_outage_only_on_the_holder(void **unused)
     free(core);
 }
 
-static void test_a_standby_knows_the_failures_that_the_holder_reports(void **unused)
+static void test_a_standby_knows_the_failures_that_the_holder_reports(void **)
 {
-    (void)unused;
     struct core *core = first_of(2);
     struct record holder = record_of(1, 1, VIP_HOLDING);
     holder.vips[0].unhealthy = 1;
@@ -63,7 +61,7 @@ static void test_a_standby_knows_the_failures_that_the_holder_reports(void **unu
     free(core);
 }
 
-static void test_a_failed_standby_is_missed_even_if_none_is_needed(void **unused)
+static void test_a_failed_standby_is_missed_even_if_none_is_needed(void **)
 {
     static const struct {
         const char *cause;
@@ -77,7 +75,6 @@ static void test_a_failed_standby_is_missed_even_if_none_is_needed(void **unused
         {"not_ready", {.vip = VIP_ID + 1}, RECORD_HEALTHY, true},
         {"node_stopped", {.vip = VIP_ID}, RECORD_HEALTHY | RECORD_LEAVING, true},
     };
-    (void)unused;
     for (size_t i = 0; i < sizeof standbys / sizeof standbys[0]; i++) {
         struct core *core = first_of(2);
         struct record record = record_of(1, 1, VIP_STANDBY);
@@ -93,9 +90,8 @@ static void test_a_failed_standby_is_missed_even_if_none_is_needed(void **unused
     }
 }
 
-static void test_a_crashed_standby_is_lost_rather_than_stopped(void **unused)
+static void test_a_crashed_standby_is_lost_rather_than_stopped(void **)
 {
-    (void)unused;
     struct core *core = first_of(2);
     struct record will = record_of(1, RECORD_SEQ_WILL, VIP_STANDBY);
     will.flags |= RECORD_LEAVING;
@@ -107,9 +103,8 @@ static void test_a_crashed_standby_is_lost_rather_than_stopped(void **unused)
     free(core);
 }
 
-static void test_a_foreign_host_may_be_the_standby_that_a_node_has_never_met(void **unused)
+static void test_a_foreign_host_may_be_the_standby_that_a_node_has_never_met(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.node_count = 1;
     struct core *core = start_core(&config);
@@ -122,9 +117,8 @@ static void test_a_foreign_host_may_be_the_standby_that_a_node_has_never_met(voi
     free(core);
 }
 
-static void test_a_vip_that_keepalived_may_serve_is_not_down(void **unused)
+static void test_a_vip_that_keepalived_may_serve_is_not_down(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.node_count = 1;
     struct core *core = start_core(&config);
@@ -141,9 +135,8 @@ static void test_a_vip_that_keepalived_may_serve_is_not_down(void **unused)
     free(core);
 }
 
-static void test_a_pool_address_without_a_container_is_down_only_if_wanted(void **unused)
+static void test_a_pool_address_without_a_container_is_down_only_if_wanted(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.node_count = 1;
     config.vips[0].is_pooled = true;
@@ -156,9 +149,8 @@ static void test_a_pool_address_without_a_container_is_down_only_if_wanted(void 
     free(core);
 }
 
-static void test_a_container_that_starts_does_not_end_an_outage(void **unused)
+static void test_a_container_that_starts_does_not_end_an_outage(void **)
 {
-    (void)unused;
     struct verdict_state state = {.value = VERDICT_DOWN, .due = MONO_NEVER};
     const struct finding starting = {.value = VERDICT_UNKNOWN, .cause = CAUSE_CONTAINER_STARTING};
     assert_false(verdict_settle(&state, &starting, T_NS, (struct mono){NS_PER_S}));
@@ -166,9 +158,8 @@ static void test_a_container_that_starts_does_not_end_an_outage(void **unused)
     assert_int_equal(state.value, VERDICT_DOWN);
 }
 
-static void test_an_address_is_unused_at_once_only_at_startup(void **unused)
+static void test_an_address_is_unused_at_once_only_at_startup(void **)
 {
-    (void)unused;
     const struct mono now = {NS_PER_S};
     const struct finding is_free = {.value = VERDICT_UNUSED, .cause = CAUSE_NOT_REQUESTED};
     struct verdict_state state = verdict_initial(now);
@@ -178,9 +169,8 @@ static void test_an_address_is_unused_at_once_only_at_startup(void **unused)
     assert_true(verdict_settle(&state, &is_free, T_NS, mono_add(now, 2 * T_NS)));
 }
 
-static void test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intended(void **unused)
+static void test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intended(void **)
 {
-    (void)unused;
     const struct mono now = {NS_PER_S};
     const struct finding lost = {.value = VERDICT_UNPROTECTED, .cause = CAUSE_NODE_LOST};
     struct verdict_state state = {
@@ -191,7 +181,7 @@ static void test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intende
     assert_true(verdict_misses_standby(&state));
 }
 
-static void test_a_standby_without_the_role_is_missed_only_if_it_should_have_it(void **unused)
+static void test_a_standby_without_the_role_is_missed_only_if_it_should_have_it(void **)
 {
     static const struct {
         const char *cause;
@@ -200,7 +190,6 @@ static void test_a_standby_without_the_role_is_missed_only_if_it_should_have_it(
     const struct verdict_facts expects_role = {.expects_role = true};
     const struct verdict_facts single = {.expects_role = true, .needs_no_standby = true};
 
-    (void)unused;
     for (size_t i = 0; i < sizeof standbys / sizeof standbys[0]; i++) {
         struct core *core = first_of(2);
         struct record record = record_of(1, 1, VIP_STANDBY);
@@ -227,7 +216,7 @@ static struct mono settle(struct verdict_state *state, struct finding finding, s
     return now;
 }
 
-static void test_only_a_standby_that_was_just_ready_may_be_updating(void **unused)
+static void test_only_a_standby_that_was_just_ready_may_be_updating(void **)
 {
     const struct finding served = {.value = VERDICT_SERVED};
     const struct finding stopped = {.value = VERDICT_UNPROTECTED, .cause = CAUSE_NODE_STOPPED};
@@ -236,7 +225,6 @@ static void test_only_a_standby_that_was_just_ready_may_be_updating(void **unuse
     struct mono now = {NS_PER_S};
     struct verdict_state state = verdict_initial(now);
 
-    (void)unused;
     now = settle(&state, no_role, now);
     assert_false(verdict_allows_update(&state, now));
 

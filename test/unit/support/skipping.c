@@ -8,9 +8,8 @@
 
 #include "skip.h"
 
-static void test_needs_a_moon(void **state)
+static void test_needs_a_moon(void **)
 {
-    (void)state;
     SKIP_BECAUSE("there is no moon");
 }
 

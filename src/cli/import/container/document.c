@@ -4,10 +4,8 @@
 
 #ifndef VG_HAS_YAML
 
-struct document document_read(struct arena *arena, const char *text)
+struct document document_read(struct arena *, const char *)
 {
-    (void)arena;
-    (void)text;
     return (struct document){.error = "vipgossip was built without libyaml"};
 }
 
@@ -92,9 +90,8 @@ static bool charge(struct reader *reader, struct extent extent)
     return true;
 }
 
-static void leave_to_arena(void *entry)
+static void leave_to_arena(void *)
 {
-    (void)entry;
 }
 
 /* --- anchors --- */

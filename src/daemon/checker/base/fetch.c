@@ -104,11 +104,10 @@ static void on_poll(uv_poll_t *poll, int status, int events)
     run_curl(poll->data, socket, flags);
 }
 
-static int on_timeout_wanted(CURLM *multi, long timeout_ms, void *arg)
+static int on_timeout_wanted(CURLM *, long timeout_ms, void *arg)
 {
     struct fetcher *fetcher = arg;
 
-    (void)multi;
     if (timeout_ms < 0)
         (void)uv_timer_stop(&fetcher->timer);
     else
@@ -129,13 +128,12 @@ static uv_poll_t *watch_socket(struct fetcher *fetcher, curl_socket_t socket)
     return watched;
 }
 
-static int on_socket_wanted(CURL *easy, curl_socket_t socket, int what, void *arg, void *own)
+static int on_socket_wanted(CURL *, curl_socket_t socket, int what, void *arg, void *own)
 {
     struct fetcher *fetcher = arg;
     uv_poll_t *watched = own;
     int events = 0;
 
-    (void)easy;
     if (what == CURL_POLL_REMOVE) {
         if (watched != nullptr) {
             (void)curl_multi_assign(fetcher->multi, socket, nullptr);
@@ -215,10 +213,8 @@ static size_t on_header(char *bytes, size_t unit, size_t count, void *arg)
 }
 
 /* libcurl would leave its sockets open in the programs that checks run. */
-static curl_socket_t on_open_socket(void *arg, curlsocktype purpose, struct curl_sockaddr *address)
+static curl_socket_t on_open_socket(void *, curlsocktype, struct curl_sockaddr *address)
 {
-    (void)arg;
-    (void)purpose;
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 

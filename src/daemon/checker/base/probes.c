@@ -209,12 +209,10 @@ static void end_attempt(struct probe *probe, enum probe_outcome outcome)
         update_result(probe);
 }
 
-static void on_connected(uv_poll_t *poll, int status, int events)
+static void on_connected(uv_poll_t *poll, int, int)
 {
     struct probe *probe = poll->data;
 
-    (void)status;
-    (void)events;
     on_timer(&probe->timer);
 }
 

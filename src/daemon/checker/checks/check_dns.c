@@ -53,13 +53,10 @@ static const char *status_text(int status)
     }
 }
 
-static void on_reply(void *arg, int status, int timeouts, unsigned char *reply, int length)
+static void on_reply(void *arg, int status, int, unsigned char *, int)
 {
     struct run *run = arg;
 
-    (void)timeouts;
-    (void)reply;
-    (void)length;
     run->is_done = true;
     run->status = status;
 }

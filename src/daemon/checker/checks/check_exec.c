@@ -82,12 +82,11 @@ static int search_for_ping(const void *arg)
                                                                                               : 1;
 }
 
-static void on_searched(void *arg, enum spawn_end end, int number, const char *line)
+static void on_searched(void *arg, enum spawn_end end, int number, const char *)
 {
     struct task *task = arg;
     struct exec_check *state = task->state;
 
-    (void)line;
     state->is_ping_ruled_out = end != SPAWN_EXITED || number != 0;
     report_exit(task, !state->is_ping_ruled_out);
 }

@@ -87,11 +87,10 @@ static bool on_result(void *arg)
     return true;
 }
 
-static void on_end(void *arg, int error)
+static void on_end(void *arg, int)
 {
     struct ports_link *link = arg;
 
-    (void)error;
     for (unsigned vip = 0; vip < VIPS_MAX; vip++)
         if (link->entries[vip].wanted.type != 0)
             resolve_without_conns(&link->entries[vip]);

@@ -407,9 +407,8 @@ static void warn_of_old_unit(const char *why)
                 why);
 }
 
-static void on_old_unit_stopped(void *arg, enum spawn_end end, int number, const char *line)
+static void on_old_unit_stopped(void *, enum spawn_end end, int number, const char *line)
 {
-    (void)arg;
     if (end != SPAWN_EXITED || number != 0)
         warn_of_old_unit(line);
 }

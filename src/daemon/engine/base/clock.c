@@ -16,12 +16,10 @@ struct mono clock_raw(void)
     return (struct mono){clock_read_ns(CLOCK_MONOTONIC_RAW)};
 }
 
-static void on_expired(uv_poll_t *poll, int status, int events)
+static void on_expired(uv_poll_t *poll, int, int)
 {
     struct clock_timer *timer = poll->data;
 
-    (void)status;
-    (void)events;
     timer->armed = MONO_NEVER;
     timer->expired(timer->arg);
 }

@@ -71,14 +71,12 @@ static uint32_t lifetime_s(const struct engine *engine, uint8_t vip)
 
 /* A stalled keeper cannot report that the kernel removes its addresses, so this does. The VIPs with
  * the shortest lifetime go first. The keeper may still resume, and confirm the removal. */
-static void on_expiry(uv_poll_t *poll, int status, int events)
+static void on_expiry(uv_poll_t *poll, int, int)
 {
     struct engine *engine = poll->data;
     uint32_t shortest_s = UINT32_MAX - 1;
     uint64_t expirations;
 
-    (void)status;
-    (void)events;
     if (read(engine->inputs.expiry_fd, &expirations, sizeof expirations) < 0 || !engine->running ||
         engine->inputs.orphaned)
         return;

@@ -270,23 +270,21 @@ void control_end_count(struct control *control)
             stop_counting(&control->clients[i]->timeout);
 }
 
-static void on_allocate(uv_handle_t *handle, size_t suggested, uv_buf_t *ret)
+static void on_allocate(uv_handle_t *handle, size_t, uv_buf_t *ret)
 {
     struct control_client *client = handle->data;
 
-    (void)suggested;
     if (client->state != CLIENT_READING)
         client->length = 0; /* input after the request is read only to detect EOF */
     *ret = uv_buf_init(client->request + client->length,
                        (unsigned)(sizeof client->request - client->length));
 }
 
-static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *buffer)
+static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *)
 {
     struct control_client *client = stream->data;
     char name[CONTROL_REQUEST_MAX];
 
-    (void)buffer;
     if (length < 0) {
         /* The client may have closed only its sending side, and still expect the reply. */
         (void)uv_read_stop(stream);
@@ -366,13 +364,11 @@ static void resume_accepting(uv_timer_t *timer);
 
 /* Replaces uv_listen(). Without a free descriptor, libuv would open a file, which the sandbox
  * forbids, or else spin. Here the clients wait in the backlog. */
-static void on_connection(uv_poll_t *poll, int status, int events)
+static void on_connection(uv_poll_t *poll, int, int)
 {
     struct control *control = poll->data;
     const int fd = accept4(control->fd, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
 
-    (void)status;
-    (void)events;
     if (fd >= 0) {
         control->is_starved = false;
         admit(control, fd);

@@ -142,11 +142,10 @@ static bool on_reply(void *arg)
     return true;
 }
 
-static void on_end(void *arg, int error)
+static void on_end(void *arg, int)
 {
     struct state_link *link = arg;
 
-    (void)error;
     link->sent = 0;
 }
 

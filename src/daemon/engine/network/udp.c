@@ -181,11 +181,10 @@ static void read_socket(struct udp_socket *self, unsigned max)
     } while (count == UDP_BATCH && total < max);
 }
 
-static void on_socket(uv_poll_t *poll, int status, int events)
+static void on_socket(uv_poll_t *poll, int status, int)
 {
     struct udp_socket *self = poll->data;
 
-    (void)events;
     if (status < 0) {
         /* libuv mistakes the POLLERR of a queued ICMP error for a broken descriptor, and stops
          * polling. The socket works again once the error is read. */

@@ -15,11 +15,10 @@
 
 #define KEY_LINE 45 /* 44 characters and the newline */
 
-static void test_keygen_prints_a_new_key_each_time(void **state)
+static void test_keygen_prints_a_new_key_each_time(void **)
 {
     struct run first = run_tool((const char *const[]){"keygen", nullptr}, "");
     struct run second = run_tool((const char *const[]){"keygen", nullptr}, "");
-    (void)state;
 
     assert_int_equal(first.code, CLI_DONE);
     assert_int_equal(strlen(first.out), KEY_LINE);
@@ -30,13 +29,12 @@ static void test_keygen_prints_a_new_key_each_time(void **state)
     run_free(&second);
 }
 
-static void test_keygen_makes_a_file_for_its_owner_alone_whatever_the_umask(void **state)
+static void test_keygen_makes_a_file_for_its_owner_alone_whatever_the_umask(void **)
 {
     const struct directory directory = directory_make();
     const struct path path = path_in(&directory, "cluster.key");
     const mode_t before = umask(0);
     struct stat status;
-    (void)state;
 
     struct run run = run_tool((const char *const[]){"keygen", path.text, nullptr}, "");
     (void)umask(before);
@@ -49,13 +47,12 @@ static void test_keygen_makes_a_file_for_its_owner_alone_whatever_the_umask(void
     directory_remove(&directory);
 }
 
-static void test_keygen_never_overwrites_a_key(void **state)
+static void test_keygen_never_overwrites_a_key(void **)
 {
     const struct directory directory = directory_make();
     const struct path path = path_in(&directory, "cluster.key");
     char content[16] = "";
     FILE *file = fopen(path.text, "we");
-    (void)state;
 
     assert_non_null(file);
     assert_true(fputs("precious\n", file) >= 0);
@@ -73,12 +70,11 @@ static void test_keygen_never_overwrites_a_key(void **state)
     directory_remove(&directory);
 }
 
-static void test_keygen_follows_no_symbolic_link(void **state)
+static void test_keygen_follows_no_symbolic_link(void **)
 {
     const struct directory directory = directory_make();
     const struct path path = path_in(&directory, "cluster.key");
     const struct path target = path_in(&directory, "target");
-    (void)state;
 
     assert_int_equal(symlink(target.text, path.text), 0);
     struct run run = run_tool((const char *const[]){"keygen", path.text, nullptr}, "");
@@ -88,14 +84,13 @@ static void test_keygen_follows_no_symbolic_link(void **state)
     directory_remove(&directory);
 }
 
-static void test_keygen_says_what_else_is_in_the_place_of_its_file(void **state)
+static void test_keygen_says_what_else_is_in_the_place_of_its_file(void **)
 {
     static const char *const cases[][2] = {
         {"/tmp", "/tmp is a directory; give a file name, such as /tmp/cluster.key"},
         {"/dev/null", "/dev/null exists and is not a regular file"},
         {"", "the file name is empty"},
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct run run = run_tool((const char *const[]){"keygen", cases[i][0], nullptr}, "");
@@ -105,11 +100,10 @@ static void test_keygen_says_what_else_is_in_the_place_of_its_file(void **state)
     }
 }
 
-static void test_keygen_names_a_missing_directory(void **state)
+static void test_keygen_names_a_missing_directory(void **)
 {
     const struct directory directory = directory_make();
     const struct path path = path_in(&directory, "missing/cluster.key");
-    (void)state;
 
     struct run run = run_tool((const char *const[]){"keygen", path.text, nullptr}, "");
     assert_int_equal(run.code, CLI_REFUSED);
@@ -135,19 +129,16 @@ static void check_warning(mode_t mode, bool expected)
     directory_remove(&directory);
 }
 
-static void test_keygen_warns_when_its_output_goes_to_a_file_that_everybody_can_read(void **state)
+static void test_keygen_warns_when_its_output_goes_to_a_file_that_everybody_can_read(void **)
 {
-    (void)state;
-
     check_warning(0644, true);
     check_warning(0640, false);
     check_warning(0600, false);
 }
 
-static void test_a_key_that_could_not_be_written_is_a_failure(void **state)
+static void test_a_key_that_could_not_be_written_is_a_failure(void **)
 {
     FILE *out = fopen("/dev/full", "we");
-    (void)state;
 
     assert_non_null(out);
     struct run run = run_tool_to((const char *const[]){"keygen", nullptr}, "", out);
@@ -167,10 +158,8 @@ static const char *const known_keys[][2] = {
      "/FHNjmIYoaONpH7QAjDwWAgW7RO6MwOsXeuRFUiQgCU=\n"},
 };
 
-static void test_pubkey_gives_the_public_key_of_rfc_8032(void **state)
+static void test_pubkey_gives_the_public_key_of_rfc_8032(void **)
 {
-    (void)state;
-
     for (size_t i = 0; i < sizeof(known_keys) / sizeof(known_keys[0]); i++) {
         struct run run = run_tool((const char *const[]){"pubkey", nullptr}, known_keys[i][0]);
         assert_int_equal(run.code, CLI_DONE);
@@ -179,10 +168,9 @@ static void test_pubkey_gives_the_public_key_of_rfc_8032(void **state)
     }
 }
 
-static void test_pubkey_takes_a_key_file_as_the_daemon_does(void **state)
+static void test_pubkey_takes_a_key_file_as_the_daemon_does(void **)
 {
     char input[128];
-    (void)state;
 
     (void)snprintf(input, sizeof(input), "\xef\xbb\xbf# the key of node 1\r\n\"%.44s\"\r\n",
                    known_keys[0][0]);
@@ -192,7 +180,7 @@ static void test_pubkey_takes_a_key_file_as_the_daemon_does(void **state)
     run_free(&run);
 }
 
-static void test_pubkey_refuses_what_is_no_key(void **state)
+static void test_pubkey_refuses_what_is_no_key(void **)
 {
     static const char *const inputs[] = {
         "",
@@ -203,7 +191,6 @@ static void test_pubkey_refuses_what_is_no_key(void **state)
         "nWGxne/9WmC6hEr0kuwsxERJxWl7MmkZcDusAxyuf2A=AAAA\n",
     };
     char longest[6000];
-    (void)state;
 
     for (size_t i = 0; i < sizeof(inputs) / sizeof(inputs[0]); i++) {
         struct run run = run_tool((const char *const[]){"pubkey", nullptr}, inputs[i]);

@@ -14,7 +14,7 @@
 #define NOW_MS INT64_C(1795338000000)
 #define H_MS   INT64_C(3600000)
 
-static void test_spans_hours_and_dates_are_points_in_time(void **state)
+static void test_spans_hours_and_dates_are_points_in_time(void **)
 {
     static const struct {
         const char *text;
@@ -43,7 +43,6 @@ static void test_spans_hours_and_dates_are_points_in_time(void **state)
         {"2099-01-01", INT64_C(4070905200000)},
     };
 
-    (void)state;
     setenv("TZ", "CET-1", 1);
     tzset();
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
@@ -52,14 +51,13 @@ static void test_spans_hours_and_dates_are_points_in_time(void **state)
                      (long long)since_parse_ms(cases[i].text, NOW_MS));
 }
 
-static void test_what_is_no_time_is_refused(void **state)
+static void test_what_is_no_time_is_refused(void **)
 {
     static const char *const cases[] = {
         "",      "h",     "1",          "1y",         "-1h",    "1 h",         "99999999999d",
         "25:00", "03:61", "03:00:00:0", "2026-13-01", "monday", "2026-11-22x", "2026-11-22T03:00+",
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         if (since_parse_ms(cases[i], NOW_MS) >= 0)
             fail_msg("'%s' is taken", cases[i]);

@@ -20,7 +20,7 @@ static int number_at(const json_t *events, size_t index)
 }
 
 /* More than the file holds, so that it has begun anew. */
-static void test_what_a_daemon_has_kept_is_read_in_its_order(void **state)
+static void test_what_a_daemon_has_kept_is_read_in_its_order(void **)
 {
     char directory[] = "/tmp/vg-kept-XXXXXX";
     char path[64];
@@ -28,7 +28,6 @@ static void test_what_a_daemon_has_kept_is_read_in_its_order(void **state)
     json_t *events;
     int file;
 
-    (void)state;
     assert_non_null(mkdtemp(directory));
     events = stored_events(directory);
     assert_int_equal(json_array_size(events), 0);

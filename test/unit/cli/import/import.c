@@ -66,17 +66,15 @@ static void assert_shown(const char *id, const char *text, const char *wanted)
     shown_free(&shown);
 }
 
-static void test_comments_blanks_and_braces_stand_anywhere(void **state)
+static void test_comments_blanks_and_braces_stand_anywhere(void **)
 {
-    (void)state;
     assert_shown("", "! a\n a  b # c\n\n\tc{d\n}\n", "a b;c{d}");
     assert_shown("", "a\n{\n b }\nc { d { e } f }", "a{b};c{d{e};f}");
     assert_shown("", "a \\# b", "a \\# b");
 }
 
-static void test_quotes_keep_a_word_together_also_over_lines(void **state)
+static void test_quotes_keep_a_word_together_also_over_lines(void **)
 {
-    (void)state;
     assert_shown("", "a \"b  c # d\" e", "a b  c # d e");
     assert_shown("", "a x\"b c\"'d { e'", "a xb cd { e");
     assert_shown("", "a \"b\n   c\"\nd", "a b\rc;d");
@@ -85,11 +83,10 @@ static void test_quotes_keep_a_word_together_also_over_lines(void **state)
     assert_shown("", "a don't\nb can't", "a don't;b can't");
 }
 
-static void test_a_section_ends_what_was_not_closed(void **state)
+static void test_a_section_ends_what_was_not_closed(void **)
 {
     struct shown shown;
 
-    (void)state;
     show(&shown, "", "vrrp_script a {\nb\n\nvrrp_instance c {\nd\n}\n}\n");
     assert_string_equal(shown.text, "vrrp_script a{b};vrrp_instance c{d}");
     assert_int_equal(shown.expand.tree.missing_brace.line, 4);
@@ -97,12 +94,11 @@ static void test_a_section_ends_what_was_not_closed(void **state)
     shown_free(&shown);
 }
 
-static void test_lines_of_other_hosts_are_passed_over(void **state)
+static void test_lines_of_other_hosts_are_passed_over(void **)
 {
     static const char text[] = "@one a 1\n@two a 2\n@^one b\nc";
     struct shown shown;
 
-    (void)state;
     assert_shown("one", text, "a 1;c");
     assert_shown("two", text, "a 2;b;c");
     assert_shown("", text, "b;c");
@@ -112,9 +108,8 @@ static void test_lines_of_other_hosts_are_passed_over(void **state)
     shown_free(&shown);
 }
 
-static void test_definitions_are_replaced_where_they_are_used(void **state)
+static void test_definitions_are_replaced_where_they_are_used(void **)
 {
-    (void)state;
     assert_shown("", "$A=1.${B}\n$B=2\nx ${A}.3\n$B=4\nx $A", "x 1.2.3;x 1.4");
     assert_shown("", "$A=\nx${A}y $B ${C:-d}", "xy $B ${C:-d}");
     assert_shown("host", "x ${_INSTANCE} ${_ENV HOME} ${_HASH}", "x host ${HOME} #");
@@ -122,11 +117,10 @@ static void test_definitions_are_replaced_where_they_are_used(void **state)
                  "a 1{b 1};a 2{b 2}");
 }
 
-static void test_a_definition_of_itself_comes_to_an_end(void **state)
+static void test_a_definition_of_itself_comes_to_an_end(void **)
 {
     struct shown shown;
 
-    (void)state;
     show(&shown, "", "$A=${A}${A}x\nb ${A}\nc");
     assert_non_null(strstr(shown.notes.refusal, "1000 substitutions"));
     shown_free(&shown);
@@ -135,9 +129,8 @@ static void test_a_definition_of_itself_comes_to_an_end(void **state)
     shown_free(&shown);
 }
 
-static void test_sequences_repeat_the_rest_of_their_line(void **state)
+static void test_sequences_repeat_the_rest_of_their_line(void **)
 {
-    (void)state;
     assert_shown("", "~SEQ(I, 3) a $I", "a 1;a 2;a 3");
     assert_shown("", "~SEQ(I, 8, 4, 16) a${I}", "a8;a12;a16");
     assert_shown("", "~SEQ(I, 2, 0) a${I}", "a2;a1;a0");
@@ -147,14 +140,13 @@ static void test_sequences_repeat_the_rest_of_their_line(void **state)
     assert_shown("", "~LST({I, J}, {1, 2},{3,4} , {5}) ${I}-${J}", "1-2;3-4;5-");
 }
 
-static void test_what_is_no_sequence_is_noted_and_passed_over(void **state)
+static void test_what_is_no_sequence_is_noted_and_passed_over(void **)
 {
     static const char *const wrong[] = {
         "~SEQ(I) a", "~SEQ(I, 1, 0, 3) a", "~SEQ I, 1 a",           "~SEQ(I, a) a",
         "~LST(I) a", "~LST({I, 1) a",      "~SEQ(I, 99999999999) a"};
     struct shown shown;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
         show(&shown, "", wrong[i]);
         assert_string_equal(shown.text, "");
@@ -163,23 +155,21 @@ static void test_what_is_no_sequence_is_noted_and_passed_over(void **state)
     }
 }
 
-static void test_a_sequence_without_end_is_refused(void **state)
+static void test_a_sequence_without_end_is_refused(void **)
 {
     struct shown shown;
 
-    (void)state;
     show(&shown, "", "~SEQ(I, 1000000000) a");
     assert_non_null(strstr(shown.notes.refusal, "20000 lines"));
     shown_free(&shown);
 }
 
-static void test_words_are_split_as_keepalived_splits_them(void **state)
+static void test_words_are_split_as_keepalived_splits_them(void **)
 {
     static const char *const refused[] = {"a 'b", "a \\", "a \\n", "a '\t'", "a \\x0"};
     struct arena arena = {0};
     struct words words;
 
-    (void)state;
     assert_true(words_split(&arena, " a 'b \"c'd \\x41\\101\\  x&$(y);*", &words));
     assert_int_equal(words.count, 4);
     assert_string_equal(words.all[1], "b \"cd");
@@ -190,7 +180,7 @@ static void test_words_are_split_as_keepalived_splits_them(void **state)
     arena_clear(&arena);
 }
 
-static void test_a_script_becomes_a_native_check_only_if_that_means_the_same(void **state)
+static void test_a_script_becomes_a_native_check_only_if_that_means_the_same(void **)
 {
     static const char *const cases[][2] = {
         {"/usr/bin/killall -q -0 haproxy", "process haproxy"},
@@ -216,7 +206,6 @@ static void test_a_script_becomes_a_native_check_only_if_that_means_the_same(voi
     struct builtin_check native;
     struct words words;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         assert_true(words_split(&arena, cases[i][0], &words));
         assert_string_equal(builtin_find(&arena, &words, &native)
@@ -228,12 +217,11 @@ static void test_a_script_becomes_a_native_check_only_if_that_means_the_same(voi
     arena_clear(&arena);
 }
 
-static void test_values_are_numbers_seconds_and_addresses(void **state)
+static void test_values_are_numbers_seconds_and_addresses(void **)
 {
     struct arena arena = {0};
     struct value_address address;
 
-    (void)state;
     assert_int_equal(value_number(&arena, "-20", 1), -20);
     assert_int_equal(value_number(&arena, "${P:-90}", 1), 90);
     assert_int_equal(value_number(&arena, "x", 1), 1);

@@ -215,7 +215,7 @@ static void assert_both_readers(const struct example *examples, size_t count)
 
 /* --- the images --- */
 
-static void test_the_examples_of_osixia(void **state)
+static void test_the_examples_of_osixia(void **)
 {
     static const struct example examples[] = {
         {{"INTERFACE=ens3", "PASSWORD=wh1sper", "PRIORITY=90", "ROUTER_ID=17", "STATE=MASTER",
@@ -235,7 +235,6 @@ static void test_the_examples_of_osixia(void **state)
          .meaning = "priority 149; vip 198.51.100.9 after 15s"},
     };
 
-    (void)state;
     assert_both_readers(examples, ARRAY_SIZE(examples));
 }
 
@@ -244,7 +243,7 @@ static void test_the_examples_of_osixia(void **state)
         "UNICAST_PEER_0=198.51.100.2", "VIRTUAL_IPADDRESS_1=\"198.51.100.9/24 dev ens3\""
 #define ARCTS_MEANING "; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 on ens3"
 
-static void test_the_examples_of_arcts(void **state)
+static void test_the_examples_of_arcts(void **)
 {
     static const struct example examples[] = {
         {{ARCTS, "STATE=MASTER", "TRACK_INTERFACE_1=ens3", "TRACK_INTERFACE_2=ens4",
@@ -266,7 +265,6 @@ static void test_the_examples_of_arcts(void **state)
          "KEEPALIVED_KUBE_APISERVER_CHECK is "},
     };
 
-    (void)state;
     assert_both_readers(examples, ARRAY_SIZE(examples));
 }
 
@@ -276,7 +274,7 @@ static void test_the_examples_of_arcts(void **state)
 #define SPOTS_MEANING \
     "priority 120; peers 198.51.100.1 198.51.100.2; vip 198.51.100.9 on ens3 never"
 
-static void test_the_examples_of_visibilityspots(void **state)
+static void test_the_examples_of_visibilityspots(void **)
 {
     static const struct example examples[] = {
         {{SPOTS, "NOTIFY=notify \"/bin/echo\"", "VIRTUAL_ROUTES=198.51.100.0/24 dev ens3"},
@@ -294,13 +292,12 @@ static void test_the_examples_of_visibilityspots(void **state)
          .meaning = SPOTS_MEANING "; STOP runs /bin/echo"},
     };
 
-    (void)state;
     assert_both_readers(examples, ARRAY_SIZE(examples));
 }
 
 #define RUNS_ECHO "; any state runs /bin/echo INSTANCE VI_1"
 
-static void test_a_notify_script_keeps_nopreempt_unless_the_container_preempted(void **state)
+static void test_a_notify_script_keeps_nopreempt_unless_the_container_preempted(void **)
 {
     static const struct example examples[] = {
         {{"VIRTUAL_IP=198.51.100.9", "NOTIFY=/bin/echo", "CHECK_PORT=81"},
@@ -316,13 +313,12 @@ static void test_a_notify_script_keeps_nopreempt_unless_the_container_preempted(
          .meaning = "priority 100" ARCTS_MEANING " after 15s" RUNS_ECHO},
     };
 
-    (void)state;
     assert_both_readers(examples, ARRAY_SIZE(examples));
 }
 
 #define COMMAND_OF(name) "priority 150; vip 198.51.100.9 after 0s; check " name " /bin/sh -c "
 
-static void test_a_check_command_has_the_defaults_of_its_image(void **state)
+static void test_a_check_command_has_the_defaults_of_its_image(void **)
 {
     static const struct example examples[] = {
         {{"VIRTUAL_IPS=198.51.100.9", "CHECK_COMMAND=test -e /a || exit 1"},
@@ -339,7 +335,6 @@ static void test_a_check_command_has_the_defaults_of_its_image(void **state)
                        "command /bin/sh -c true every 2s within 1s rise 2 fall 2 weight 0"},
     };
 
-    (void)state;
     assert_both_readers(examples, ARRAY_SIZE(examples));
 }
 
@@ -347,7 +342,7 @@ static void test_a_check_command_has_the_defaults_of_its_image(void **state)
 #define TIMING            " every 1s within 1s rise 2 fall 3 weight 0"
 #define PORT_AT(endpoint) "priority 150; vip 198.51.100.9 after 0s; check port " endpoint TIMING
 
-static void test_the_examples_of_shawly(void **state)
+static void test_the_examples_of_shawly(void **)
 {
     static const struct example examples[] = {
         {{SHAWLY, "CHECK_PORT=8443"}, .meaning = PORT_AT("127.0.0.1:8443")},
@@ -365,11 +360,10 @@ static void test_the_examples_of_shawly(void **state)
                     "weight -30"},
     };
 
-    (void)state;
     assert_both_readers(examples, ARRAY_SIZE(examples));
 }
 
-static void test_check_ip_never_selects_another_host_on_the_network(void **state)
+static void test_check_ip_never_selects_another_host_on_the_network(void **)
 {
     static const struct example examples[] = {
         {{SHAWLY, "CHECK_PORT=53", "CHECK_IP=198.51.100.2"},
@@ -389,7 +383,6 @@ static void test_check_ip_never_selects_another_host_on_the_network(void **state
          "[2001:db8::2]:53"},
     };
 
-    (void)state;
     assert_both_readers(examples, ARRAY_SIZE(examples));
 }
 

@@ -20,7 +20,7 @@ static void assert_each(const char *const *scripts, size_t count, bool is_found)
             fail_msg("%s", scripts[i]);
 }
 
-static void test_a_stop_that_ends_in_success_is_found(void **state)
+static void test_a_stop_that_ends_in_success_is_found(void **)
 {
     static const char *const scripts[] = {
         "pidof nginx >/dev/null 2>&1 || " STOP,
@@ -63,12 +63,11 @@ static void test_a_stop_that_ends_in_success_is_found(void **state)
         "mail root <<EOF\nit's down\nEOF\n" STOP,
     };
 
-    (void)state;
     assert_each(scripts, ARRAY_SIZE(scripts), true);
     assert_int_equal(stopper_find_line("#!/bin/sh\n\n" DEAD "\n" STOP "\nfi\n", true), 4);
 }
 
-static void test_a_script_that_may_fail_or_drain_afterwards_is_accepted(void **state)
+static void test_a_script_that_may_fail_or_drain_afterwards_is_accepted(void **)
 {
     static const char *const scripts[] = {
         "pidof nginx || { " STOP "; exit 1; }",
@@ -93,11 +92,10 @@ static void test_a_script_that_may_fail_or_drain_afterwards_is_accepted(void **s
         "set -e\n" DEAD "killall keepalived; fi; exit 0",
     };
 
-    (void)state;
     assert_each(scripts, ARRAY_SIZE(scripts), false);
 }
 
-static void test_what_stops_no_keepalived_is_accepted(void **state)
+static void test_what_stops_no_keepalived_is_accepted(void **)
 {
     static const char *const scripts[] = {
         "# " STOP,
@@ -118,13 +116,11 @@ static void test_what_stops_no_keepalived_is_accepted(void **state)
         "'unclosed $( ;; ) << \\",
     };
 
-    (void)state;
     assert_each(scripts, ARRAY_SIZE(scripts), false);
 }
 
-static void test_only_a_drain_counts_if_the_weight_is_too_small(void **state)
+static void test_only_a_drain_counts_if_the_weight_is_too_small(void **)
 {
-    (void)state;
     assert_int_equal(stopper_find_line(DEAD "killall keepalived; fi", false), 1);
     assert_int_equal(stopper_find_line(DEAD STOP "; exit 1; fi", false), 1);
     assert_int_equal(stopper_find_line(DEAD STOP "; vipgossip drain; exit 1; fi", false), 0);

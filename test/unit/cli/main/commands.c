@@ -74,10 +74,8 @@ static void assert_said(const char *text, const char *expected)
         fail_msg("'%s' is not in '%s'", expected, text);
 }
 
-static void test_arguments_that_are_wrong_are_named_with_the_right_exit_code(void **state)
+static void test_arguments_that_are_wrong_are_named_with_the_right_exit_code(void **)
 {
-    (void)state;
-
     for (size_t i = 0; i < sizeof(usage_cases) / sizeof(usage_cases[0]); i++) {
         struct run run = run_tool(usage_cases[i].arguments, "");
         assert_said(run.err, usage_cases[i].err);
@@ -87,14 +85,13 @@ static void test_arguments_that_are_wrong_are_named_with_the_right_exit_code(voi
     }
 }
 
-static void test_without_a_daemon_every_question_ends_with_3_and_names_the_socket(void **state)
+static void test_without_a_daemon_every_question_ends_with_3_and_names_the_socket(void **)
 {
     const struct directory directory = directory_make();
     const struct path path = path_in(&directory, "control.sock");
     const char *const status[] = {"status", "--socket", path.text, nullptr};
     const char *const json[] = {"--socket", path.text, "status", "--json", nullptr};
     const char *const events[] = {"events", "--socket", path.text, nullptr};
-    (void)state;
 
     struct run run = run_tool(status, "");
     assert_int_equal(run.code, 3);
@@ -116,10 +113,9 @@ static void test_without_a_daemon_every_question_ends_with_3_and_names_the_socke
     directory_remove(&directory);
 }
 
-static void test_a_socket_path_that_is_too_long_is_refused(void **state)
+static void test_a_socket_path_that_is_too_long_is_refused(void **)
 {
     char path[109];
-    (void)state;
 
     memset(path, 'a', sizeof(path) - 1);
     path[sizeof(path) - 1] = '\0';
@@ -194,10 +190,9 @@ static struct run run_against(const char *const arguments[4], const msgpack_sbuf
     return run;
 }
 
-static void test_status_is_a_verdict_then_tables_and_exits_with_the_verdict(void **state)
+static void test_status_is_a_verdict_then_tables_and_exits_with_the_verdict(void **)
 {
     struct packed facts;
-    (void)state;
 
     pack_facts(&facts, "swarm-2");
     struct run run = run_against((const char *const[4]){"status"}, &facts.buffer, "status");
@@ -217,10 +212,9 @@ static void test_status_is_a_verdict_then_tables_and_exits_with_the_verdict(void
     msgpack_sbuffer_destroy(&facts.buffer);
 }
 
-static void test_json_begins_with_the_verdict_and_keeps_unknown_keys(void **state)
+static void test_json_begins_with_the_verdict_and_keeps_unknown_keys(void **)
 {
     struct packed facts;
-    (void)state;
 
     pack_facts(&facts, "swarm-2");
     struct run run =
@@ -304,10 +298,9 @@ static void pack_events(struct packed *packed)
     pack_event(packed, silent, sizeof(silent) / sizeof(silent[0]));
 }
 
-static void test_events_are_lines_in_the_time_of_the_reader(void **state)
+static void test_events_are_lines_in_the_time_of_the_reader(void **)
 {
     struct packed events;
-    (void)state;
 
     pack_events(&events);
     assert_int_equal(setenv("TZ", "EAST-1", 1), 0); /* one hour east of Greenwich */
@@ -324,7 +317,7 @@ static void test_events_are_lines_in_the_time_of_the_reader(void **state)
     msgpack_sbuffer_destroy(&events.buffer);
 }
 
-static void test_events_json_is_one_object_per_line_as_the_daemon_said_it(void **state)
+static void test_events_json_is_one_object_per_line_as_the_daemon_said_it(void **)
 {
     static const char first[] =
         "{\"time\":\"2026-11-22T14:03:11.123Z\",\"kind\":\"holder\",\"vip\":\"ingress\","
@@ -332,7 +325,6 @@ static void test_events_json_is_one_object_per_line_as_the_daemon_said_it(void *
         "\"error\":null,\"reason_code\":\"holder_dead\"}\n";
     struct packed events;
     size_t lines = 0;
-    (void)state;
 
     pack_events(&events);
     struct run run =
@@ -346,10 +338,9 @@ static void test_events_json_is_one_object_per_line_as_the_daemon_said_it(void *
     msgpack_sbuffer_destroy(&events.buffer);
 }
 
-static void test_following_ends_with_3_when_the_daemon_goes(void **state)
+static void test_following_ends_with_3_when_the_daemon_goes(void **)
 {
     struct packed events;
-    (void)state;
 
     pack_events(&events);
     struct run run = run_against((const char *const[4]){"events", "--follow", "--json"},
@@ -361,7 +352,7 @@ static void test_following_ends_with_3_when_the_daemon_goes(void **state)
     msgpack_sbuffer_destroy(&events.buffer);
 }
 
-static void test_answers_that_are_none_end_with_unknown(void **state)
+static void test_answers_that_are_none_end_with_unknown(void **)
 {
     static const struct {
         const char *bytes;
@@ -378,7 +369,6 @@ static void test_answers_that_are_none_end_with_unknown(void **state)
          "error\xa2no",
          10, "vipgossipd refused the request: no"},
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
         const msgpack_sbuffer answer = {.data = (char *)(uintptr_t)answers[i].bytes,
@@ -392,12 +382,11 @@ static void test_answers_that_are_none_end_with_unknown(void **state)
 }
 
 /* Whoever is one too many is told so before it has asked, and may find the connection closed. */
-static void test_a_refusal_is_told_as_it_is_also_when_it_comes_before_the_question(void **state)
+static void test_a_refusal_is_told_as_it_is_also_when_it_comes_before_the_question(void **)
 {
     static const char refusal[] = "\x81\xa5"
                                   "error\xaa"
                                   "full: wait";
-    (void)state;
 
     for (int i = 0; i < 30; i++) {
         const struct directory directory = directory_make();
@@ -414,13 +403,12 @@ static void test_a_refusal_is_told_as_it_is_also_when_it_comes_before_the_questi
     }
 }
 
-static void test_an_answer_larger_than_the_bound_is_refused(void **state)
+static void test_an_answer_larger_than_the_bound_is_refused(void **)
 {
     const size_t length = CLIENT_VALUE_BYTES_MAX + 100000;
     msgpack_sbuffer answer = {.size = length, .data = calloc(1, length)};
     const struct directory directory = directory_make();
     const struct path path = path_in(&directory, "control.sock");
-    (void)state;
 
     assert_non_null(answer.data);
     /* An array of 1000 strings of 65535 bytes: no header alone says too much. */

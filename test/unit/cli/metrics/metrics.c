@@ -59,11 +59,10 @@ static void assert_has(const char *metrics, const char *line)
     "'checks':[{'name':'k','ok':null,'heard_ms':20}],"                                           \
     "'counters':{'received':10,'lateness_max_us':1500,'drops':{'mac':3,'replayed':0}}}"
 
-static void test_facts_become_samples_in_base_units(void **state)
+static void test_facts_become_samples_in_base_units(void **)
 {
     char *metrics = metrics_of(FACTS);
 
-    (void)state;
     assert_has(metrics, "vipgossip_build_info{version=\"1\",cluster=\"c\",node=\"a\"} 1");
     assert_has(metrics, "vipgossip_uptime_seconds 1.5");
     assert_has(metrics, "vipgossip_vip_holder{vip=\"v\",node=\"a\"} 1");
@@ -84,7 +83,7 @@ static void test_facts_become_samples_in_base_units(void **state)
     free(metrics);
 }
 
-static void test_only_a_vip_that_is_served_or_down_has_a_verdict(void **state)
+static void test_only_a_vip_that_is_served_or_down_has_a_verdict(void **)
 {
     char *metrics = metrics_of("{'vips':[{'name':'a','verdict':'served'},"
                                "{'name':'b','verdict':'unprotected'},"
@@ -93,7 +92,6 @@ static void test_only_a_vip_that_is_served_or_down_has_a_verdict(void **state)
                                "{'name':'x1','verdict':'unused','pool':'p'},"
                                "{'name':'x2','verdict':'unknown'},{'name':'x3'}]}");
 
-    (void)state;
     assert_has(metrics, "vipgossip_vip_served{vip=\"a\"} 1");
     assert_has(metrics, "vipgossip_vip_served{vip=\"b\"} 1");
     assert_has(metrics, "vipgossip_vip_served{vip=\"d\"} 0");
@@ -104,22 +102,20 @@ static void test_only_a_vip_that_is_served_or_down_has_a_verdict(void **state)
     free(metrics);
 }
 
-static void test_a_foreign_host_is_named_by_its_mac_and_makes_the_status_critical(void **state)
+static void test_a_foreign_host_is_named_by_its_mac_and_makes_the_status_critical(void **)
 {
     char *metrics = metrics_of(FACTS);
 
-    (void)state;
     assert_has(metrics, "vipgossip_vip_conflict{vip=\"v\",mac=\"02:00:00:00:00:09\"} 7");
     assert_has(metrics, "vipgossip_status 2");
     free(metrics);
 }
 
-static void test_what_is_not_known_has_no_sample(void **state)
+static void test_what_is_not_known_has_no_sample(void **)
 {
     char *metrics = metrics_of(FACTS);
     char *nothing = metrics_of("{}");
 
-    (void)state;
     assert_null(strstr(metrics, "\nvipgossip_vip_sees_majority{"));
     assert_null(strstr(metrics, "\nvipgossip_node_last_heard_seconds{node=\"a\"}"));
     assert_null(strstr(metrics, "\nvipgossip_check_ok{"));
@@ -130,14 +126,13 @@ static void test_what_is_not_known_has_no_sample(void **state)
     free(nothing);
 }
 
-static void test_each_family_has_its_type_and_help_once_before_its_samples(void **state)
+static void test_each_family_has_its_type_and_help_once_before_its_samples(void **)
 {
     char *metrics = metrics_of(FACTS);
     char *rest = metrics;
     char family[128] = "";
     unsigned families = 0;
 
-    (void)state;
     for (char *line = strsep(&rest, "\n"); line != nullptr && *line != '\0';
          line = strsep(&rest, "\n")) {
         if (strncmp(line, "# TYPE ", 7) == 0) {
@@ -174,12 +169,11 @@ static void keep_samples(char *metrics)
     *to = '\0';
 }
 
-static void test_the_older_format_has_the_same_samples_and_only_types_that_it_knows(void **state)
+static void test_the_older_format_has_the_same_samples_and_only_types_that_it_knows(void **)
 {
     char *metrics = metrics_in(METRICS_PROMETHEUS, FACTS);
     char *open = metrics_of(FACTS);
 
-    (void)state;
     assert_has(metrics, "# TYPE vipgossip_build_info gauge");
     assert_has(metrics, "# TYPE vipgossip_vip_state gauge");
     assert_has(metrics, "# TYPE vipgossip_takeovers_total counter");
@@ -195,42 +189,38 @@ static void test_the_older_format_has_the_same_samples_and_only_types_that_it_kn
     free(open);
 }
 
-static void test_a_name_cannot_end_its_label(void **state)
+static void test_a_name_cannot_end_its_label(void **)
 {
     char *metrics =
         metrics_of("{'nodes':[{'name':'a\\u0022} 9\\n#\\\\','state':'alive','mac_failures':1}]}");
 
-    (void)state;
     assert_has(metrics, "vipgossip_node_wrong_macs_total{node=\"a\\\"} 9\\n#\\\\\"} 1");
     free(metrics);
 }
 
-static void test_the_holder_alone_says_how_many_connections_it_passes_to_whom(void **state)
+static void test_the_holder_alone_says_how_many_connections_it_passes_to_whom(void **)
 {
     char *metrics = metrics_of(
         "{'vips':[{'name':'v','state':'holding','kept_connections':{'elsewhere':{'b':3,'c':1}}},"
         "{'name':'w','state':'standby','kept_connections':{'elsewhere':{'b':2}}}]}");
 
-    (void)state;
     assert_has(metrics, "vipgossip_vip_passed_connections{vip=\"v\",node=\"b\"} 3");
     assert_has(metrics, "vipgossip_vip_passed_connections{vip=\"v\",node=\"c\"} 1");
     assert_null(strstr(metrics, "vipgossip_vip_passed_connections{vip=\"w\""));
     free(metrics);
 }
 
-static void *no_memory(size_t size)
+static void *no_memory(size_t)
 {
-    (void)size;
     return nullptr;
 }
 
-static void test_without_memory_the_status_is_unknown(void **state)
+static void test_without_memory_the_status_is_unknown(void **)
 {
     json_t *json = json_object();
     char text[256] = "";
     FILE *out = fmemopen(text, sizeof(text), "w");
 
-    (void)state;
     assert_non_null(out);
     json_set_alloc_funcs(no_memory, free);
     metrics_print(json, METRICS_OPENMETRICS, out);

@@ -32,9 +32,8 @@ static void assert_printed(const char *text, const char *expected)
     json_decref(secrets);
 }
 
-static void test_a_configuration_is_shown_without_what_is_secret_in_it(void **state)
+static void test_a_configuration_is_shown_without_what_is_secret_in_it(void **)
 {
-    (void)state;
     assert_printed("cluster = \"swarm\" # old: hunter2\n/* hunter2 */port = 7112\n",
                    "cluster = \"swarm\" \nport = 7112\n");
     assert_printed("node \"n1\" { address = {\"10.0.0.1\"}  priority = 200 }",
@@ -62,7 +61,7 @@ static void test_a_configuration_is_shown_without_what_is_secret_in_it(void **st
                    "password = " SECRET_HIDDEN "\nkey_file = \"/k\"");
 }
 
-static void test_what_is_hidden_once_is_hidden_everywhere(void **state)
+static void test_what_is_hidden_once_is_hidden_everywhere(void **)
 {
     json_t *secrets = json_array();
     char *shown = printed(
@@ -70,7 +69,6 @@ static void test_what_is_hidden_once_is_hidden_everywhere(void **state)
     char *text = redact_secrets(secrets, "check db: login hunter2 refused by 10.0.0.1 on eth0; key "
                                          "dmlwZ29zc2lwIHRlc3Qga2V5LCBub3QgYSBzZWNyZXQ= x");
 
-    (void)state;
     assert_string_equal(text, "check db: login " SECRET_HIDDEN
                               " refused by 10.0.0.1 on eth0; key " SECRET_HIDDEN " x");
     free(text);
@@ -78,12 +76,11 @@ static void test_what_is_hidden_once_is_hidden_everywhere(void **state)
     json_decref(secrets);
 }
 
-static void test_secrets_of_the_environment_are_known(void **state)
+static void test_secrets_of_the_environment_are_known(void **)
 {
     json_t *secrets = json_array();
     char *text;
 
-    (void)state;
     assert_int_equal(setenv("VIPGOSSIP_KEY", "swordfish", 1), 0);
     assert_int_equal(setenv("VIPGOSSIP_KEY_FILE", "/run/secrets/key", 1), 0);
     redact_add_environment(secrets);
@@ -94,12 +91,11 @@ static void test_secrets_of_the_environment_are_known(void **state)
 }
 
 /* A broken file is what a report is often about. */
-static void test_any_bytes_are_printed_without_harm(void **state)
+static void test_any_bytes_are_printed_without_harm(void **)
 {
     static const char *const texts[] = {"\"",   "'\\",     "a = \"b\nc = {",   "} } = , {", "/* x",
                                         "// x", "exec = ", "http = \"://@?\"", "= = \"x\""};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         json_t *secrets = json_array();
         free(printed(texts[i], secrets));
@@ -107,7 +103,7 @@ static void test_any_bytes_are_printed_without_harm(void **state)
     }
 }
 
-static void test_no_password_and_no_typo_shows_a_secret(void **state)
+static void test_no_password_and_no_typo_shows_a_secret(void **)
 {
     static const char *const texts[] = {
         "http = \"http://me:XX'XX@host/\"",
@@ -139,7 +135,6 @@ static void test_no_password_and_no_typo_shows_a_secret(void **state)
         "port =\ntoken=XX",
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         json_t *secrets = json_array();
         char *got = printed(texts[i], secrets);
@@ -152,7 +147,7 @@ static void test_no_password_and_no_typo_shows_a_secret(void **state)
     assert_printed("/*\n*/hooks = x y\nport = 1", "\nhooks = (hidden) (hidden)\nport = 1");
 }
 
-static void test_an_error_keeps_its_place_and_quotes_nothing(void **state)
+static void test_an_error_keeps_its_place_and_quotes_nothing(void **)
 {
     char *text = redact_errors("fail /etc/vg:3: exec: unexpected -pXX: several\n"
                                "\"error\": \"old.conf:4: exec: \\\"XX\\\" is no\",\n"
@@ -160,7 +155,6 @@ static void test_an_error_keeps_its_place_and_quotes_nothing(void **state)
                                "10.0.0.1:80: refused",
                                "/etc/vg");
 
-    (void)state;
     assert_string_equal(text, "fail /etc/vg:3: (hidden)\n"
                               "\"error\": \"old.conf:4: (hidden)\",\n"
                               "vg:5: (hidden): unknown key, did you mean hook?\n"

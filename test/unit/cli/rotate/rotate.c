@@ -41,7 +41,7 @@ static void assert_placed(const char *text, enum keytext_place place, const char
     assert_int_equal(after.marked, place == KEYTEXT_ALONE ? KEYTEXT_NONE : place == KEYTEXT_SECOND);
 }
 
-static void test_each_phase_keeps_the_rest_of_the_text_and_can_be_repeated(void **state)
+static void test_each_phase_keeps_the_rest_of_the_text_and_can_be_repeated(void **)
 {
     static const char *const stories[][4] = {
         {OLD "\n", OLD "\n" MARKED, MARKED OLD "\n", NEW "\n"},
@@ -51,7 +51,6 @@ static void test_each_phase_keeps_the_rest_of_the_text_and_can_be_repeated(void 
         {OLD "\n# " THIRD, OLD "\n# " THIRD "\n" MARKED, MARKED OLD "\n# " THIRD "\n",
          NEW "\n# " THIRD "\n"},
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(stories) / sizeof(stories[0]); i++) {
         const char *const *texts = stories[i];
@@ -64,10 +63,8 @@ static void test_each_phase_keeps_the_rest_of_the_text_and_can_be_repeated(void 
     }
 }
 
-static void test_a_file_that_was_edited_by_hand_gets_its_mark(void **state)
+static void test_a_file_that_was_edited_by_hand_gets_its_mark(void **)
 {
-    (void)state;
-
     assert_placed(OLD "\n'" NEW "'\n", KEYTEXT_SECOND, OLD "\n" MARKED);
     assert_placed(NEW "," OLD "\n", KEYTEXT_FIRST, MARKED "," OLD "\n");
     assert_placed(OLD "\n" NEW " # mine\n", KEYTEXT_SECOND, OLD "\n # mine\n" MARKED);
@@ -75,11 +72,10 @@ static void test_a_file_that_was_edited_by_hand_gets_its_mark(void **state)
     assert_placed(OLD KEYTEXT_MARK "\n", KEYTEXT_SECOND, OLD "\n" MARKED);
 }
 
-static void test_a_text_that_the_daemon_would_refuse_is_not_made(void **state)
+static void test_a_text_that_the_daemon_would_refuse_is_not_made(void **)
 {
     char text[KEYTEXT_MAX - 10] = OLD "\n";
     struct keytext after;
-    (void)state;
 
     memset(text + strlen(text), '#', sizeof(text) - strlen(text) - 1);
     assert_false(place_new(text, KEYTEXT_SECOND, &after));
@@ -95,7 +91,7 @@ static void assert_contents(const char *path, const char *expected)
     assert_int_equal(close(fd), 0);
 }
 
-static void test_the_target_of_a_link_is_replaced_with_its_owner_mode_and_attributes(void **state)
+static void test_the_target_of_a_link_is_replaced_with_its_owner_mode_and_attributes(void **)
 {
     const struct directory directory = directory_make();
     const struct path link = path_in(&directory, "link");
@@ -106,7 +102,6 @@ static void test_the_target_of_a_link_is_replaced_with_its_owner_mode_and_attrib
     struct keyfile file;
     struct keyfile again;
     struct stat status;
-    (void)state;
 
     assert_int_equal(fchown(fd, geteuid(), group), 0);
     assert_int_equal(fchmod(fd, 0440), 0);
@@ -136,10 +131,9 @@ static void assert_refused(const char *const arguments[], const char *input, int
     run_free(&run);
 }
 
-static void test_wrong_arguments_and_input_are_refused_without_printing_a_key(void **state)
+static void test_wrong_arguments_and_input_are_refused_without_printing_a_key(void **)
 {
     static const char *const inputs[] = {"", "# none\n", NEW "x\n", NEW "\n" OLD "\n"};
-    (void)state;
 
     assert_refused((const char *const[]){"rotate", nullptr}, "", CLI_USAGE);
     assert_refused((const char *const[]){"rotate", NEW, nullptr}, "", CLI_USAGE);

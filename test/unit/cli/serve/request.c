@@ -15,7 +15,7 @@
 
 static const struct request_names names = {.count = 2, .names = {"swarm-1", "swarm-1.example.net"}};
 
-static void test_a_host_is_named_by_an_address_or_by_its_own_names(void **state)
+static void test_a_host_is_named_by_an_address_or_by_its_own_names(void **)
 {
     static const char *const ours[] = {
         "127.0.0.1",    "127.0.0.1:9712", "192.168.4.1:80",      "[::1]",
@@ -40,7 +40,6 @@ static void test_a_host_is_named_by_an_address_or_by_its_own_names(void **state)
         ":9712",
         "localhost:9712:1",
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(ours) / sizeof(ours[0]); i++)
         if (!request_host_is_allowed(ours[i], &names))
@@ -51,11 +50,10 @@ static void test_a_host_is_named_by_an_address_or_by_its_own_names(void **state)
     assert_true(request_host_is_allowed(nullptr, &names));
 }
 
-static void test_this_host_knows_its_own_name(void **state)
+static void test_this_host_knows_its_own_name(void **)
 {
     struct request_names own = {.count = 0};
     char host[256] = "";
-    (void)state;
 
     request_names_find(&own);
     assert_int_equal(gethostname(host, sizeof(host) - 1), 0);
@@ -70,10 +68,8 @@ static void test_this_host_knows_its_own_name(void **state)
     assert_false(request_names_allow(&own, "vip:9712"));
 }
 
-static void test_only_pages_from_here_may_ask(void **state)
+static void test_only_pages_from_here_may_ask(void **)
 {
-    (void)state;
-
     assert_true(request_is_same_origin(nullptr, "localhost:9712"));
     assert_true(request_is_same_origin("http://localhost:9712", "localhost:9712"));
     assert_true(request_is_same_origin("https://Localhost:9712", "localhost:9712"));
@@ -83,7 +79,7 @@ static void test_only_pages_from_here_may_ask(void **state)
     assert_false(request_is_same_origin("http://localhost:9712", nullptr));
 }
 
-static void test_a_collector_gets_the_format_that_it_prefers(void **state)
+static void test_a_collector_gets_the_format_that_it_prefers(void **)
 {
     static const struct {
         const char *accept;
@@ -102,7 +98,6 @@ static void test_a_collector_gets_the_format_that_it_prefers(void **state)
         {"text/plain, application/openmetrics-text;q=0", METRICS_PROMETHEUS},
         {",,, ;q=,application/openmetrics-text;q=", METRICS_PROMETHEUS},
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         if (request_format(cases[i].accept) != cases[i].format)
@@ -127,7 +122,7 @@ static void assert_listens(const char *text, int family, const char *address, ui
     assert_string_equal(host, address);
 }
 
-static void test_where_to_listen_is_an_address_and_perhaps_a_port(void **state)
+static void test_where_to_listen_is_an_address_and_perhaps_a_port(void **)
 {
     static const char *const mistakes[] = {
         "",
@@ -146,7 +141,6 @@ static void test_where_to_listen_is_an_address_and_perhaps_a_port(void **state)
         "http://127.0.0.1:9712/",
     };
     union endpoint endpoint;
-    (void)state;
 
     assert_listens("127.0.0.1:9712", AF_INET, "127.0.0.1", 9712);
     assert_listens("0.0.0.0:0", AF_INET, "0.0.0.0", 0);

@@ -80,10 +80,8 @@ static const struct convert_case cases[] = {
     {BYTES("\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x91\x90"), nullptr},
 };
 
-static void test_every_kind_of_value_becomes_its_json_or_is_refused(void **state)
+static void test_every_kind_of_value_becomes_its_json_or_is_refused(void **)
 {
-    (void)state;
-
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         json_t *json = nullptr;
         size_t taken = 0;
@@ -102,11 +100,10 @@ static void test_every_kind_of_value_becomes_its_json_or_is_refused(void **state
     }
 }
 
-static void test_every_beginning_of_a_value_needs_more_bytes(void **state)
+static void test_every_beginning_of_a_value_needs_more_bytes(void **)
 {
     json_t *json = nullptr;
     size_t taken = 0;
-    (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         for (size_t length = 0; cases[i].json != nullptr && length < cases[i].length; length++)
@@ -120,13 +117,12 @@ static void *allocate_little(size_t size)
     return malloc(size);
 }
 
-static void test_what_a_header_announces_is_not_allocated(void **state)
+static void test_what_a_header_announces_is_not_allocated(void **)
 {
     static const char *const headers[] = {"\xdd\xff\xff\xff\xff\x01", "\xdf\xff\xff\xff\xff\xa0",
                                           "\xdb\xff\xff\xff\xff\x01"};
     json_t *json = nullptr;
     size_t taken = 0;
-    (void)state;
 
     json_set_alloc_funcs(allocate_little, free);
     for (size_t i = 0; i < sizeof(headers) / sizeof(headers[0]); i++)

@@ -13,7 +13,7 @@ struct duration_case {
     const char *text;
 };
 
-static void test_milliseconds_are_shown_in_the_two_largest_units(void **state)
+static void test_milliseconds_are_shown_in_the_two_largest_units(void **)
 {
     static const struct duration_case cases[] = {
         {-1, "-"},
@@ -34,26 +34,24 @@ static void test_milliseconds_are_shown_in_the_two_largest_units(void **state)
         {439200000, "5 d 2 h"},
         {INT64_MAX, "106751991167 d 7 h"},
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_string_equal(duration_from_ms(cases[i].span).text, cases[i].text);
 }
 
-static void test_microseconds_are_shown_as_such_below_one_millisecond(void **state)
+static void test_microseconds_are_shown_as_such_below_one_millisecond(void **)
 {
     static const struct duration_case cases[] = {
         {-1, "-"},          {0, "0 us"},        {210, "210 us"},  {999, "999 us"},
         {1000, "1.0 ms"},   {1250, "1.2 ms"},   {9999, "9.9 ms"}, {10000, "10 ms"},
         {340999, "340 ms"}, {2500000, "2.5 s"},
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_string_equal(duration_from_us(cases[i].span).text, cases[i].text);
 }
 
-static void test_a_duration_is_read_as_the_configuration_writes_it(void **state)
+static void test_a_duration_is_read_as_the_configuration_writes_it(void **)
 {
     static const struct {
         const char *text;
@@ -66,7 +64,6 @@ static void test_a_duration_is_read_as_the_configuration_writes_it(void **state)
         {"9999999999s", -1}, {"25h", -1},    {"90sec", 90000}, {"1min", 60000},
         {"1d", 86400000},    {"1w", -1},
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_int_equal(duration_parse_ms(cases[i].text), cases[i].ms);

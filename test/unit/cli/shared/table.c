@@ -31,10 +31,9 @@ static void add_row(struct table *table, const char *a, const char *b, const cha
     table_add(table, COLOUR_NONE, "%s", c);
 }
 
-static void test_columns_are_as_wide_as_their_widest_cell(void **state)
+static void test_columns_are_as_wide_as_their_widest_cell(void **)
 {
     struct table table;
-    (void)state;
 
     table_init(&table, headings, 3);
     add_row(&table, "ingress", "swarm-1", "started");
@@ -47,7 +46,7 @@ static void test_columns_are_as_wide_as_their_widest_cell(void **state)
     table_deinit(&table);
 }
 
-static void test_a_narrow_table_keeps_the_most_useful_columns_that_fit(void **state)
+static void test_a_narrow_table_keeps_the_most_useful_columns_that_fit(void **)
 {
     static const char *const optional[] = {"WHY", "HOLDER", nullptr};
     static const struct {
@@ -60,7 +59,6 @@ static void test_a_narrow_table_keeps_the_most_useful_columns_that_fit(void **st
         {1, "VIP\nweb\n"},
     };
     struct table table;
-    (void)state;
 
     table_init(&table, headings, 3);
     add_row(&table, "web", "n1", "started");
@@ -73,10 +71,9 @@ static void test_a_narrow_table_keeps_the_most_useful_columns_that_fit(void **st
     table_deinit(&table);
 }
 
-static void test_colour_does_not_move_columns(void **state)
+static void test_colour_does_not_move_columns(void **)
 {
     struct table table;
-    (void)state;
 
     table_init(&table, headings, 3);
     add_row(&table, "a", "nobody", "b");
@@ -87,10 +84,9 @@ static void test_colour_does_not_move_columns(void **state)
     table_deinit(&table);
 }
 
-static void test_a_character_of_two_bytes_is_one_wide(void **state)
+static void test_a_character_of_two_bytes_is_one_wide(void **)
 {
     struct table table;
-    (void)state;
 
     table_init(&table, headings, 3);
     add_row(&table, "k\xc3\xb6ln", "x", "y");
@@ -102,11 +98,10 @@ static void test_a_character_of_two_bytes_is_one_wide(void **state)
     table_deinit(&table);
 }
 
-static void test_a_table_grows_and_a_row_that_is_not_whole_is_left_out(void **state)
+static void test_a_table_grows_and_a_row_that_is_not_whole_is_left_out(void **)
 {
     struct table table;
     size_t lines = 0;
-    (void)state;
 
     table_init(&table, headings, 3);
     for (unsigned i = 0; i < 100; i++)
@@ -121,10 +116,9 @@ static void test_a_table_grows_and_a_row_that_is_not_whole_is_left_out(void **st
     table_deinit(&table);
 }
 
-static void test_a_stream_that_is_no_terminal_gets_no_colour(void **state)
+static void test_a_stream_that_is_no_terminal_gets_no_colour(void **)
 {
     FILE *out = fopen("/dev/null", "we");
-    (void)state;
 
     assert_non_null(out);
     assert_false(colour_is_wanted(out));
@@ -142,12 +136,11 @@ static void assert_wrapped(const char *text, const char *expected)
     assert_string_equal(printed, expected);
 }
 
-static void test_prose_is_wrapped_for_a_terminal_but_a_command_stays_whole(void **state)
+static void test_prose_is_wrapped_for_a_terminal_but_a_command_stays_whole(void **)
 {
     static const char text[] = "  Fix: check the node's cable, then run 'ip link set eth0 up' on "
                                "it, and wait for a while";
 
-    (void)state;
     assert_int_equal(setenv("COLUMNS", "44", 1), 0);
     assert_wrapped(text, "  Fix: check the node's cable, then run\n       'ip link set eth0 up' on "
                          "it, and\n       wait for a while\n");
@@ -156,9 +149,8 @@ static void test_prose_is_wrapped_for_a_terminal_but_a_command_stays_whole(void 
                          "wait for a while\n");
 }
 
-static void test_a_command_with_escaped_characters_stays_whole(void **state)
+static void test_a_command_with_escaped_characters_stays_whole(void **)
 {
-    (void)state;
     assert_int_equal(setenv("COLUMNS", "44", 1), 0);
     assert_wrapped("Run 'chown root /srv/it\\'s && chmod go-w /srv/it\\'s' there",
                    "Run 'chown root /srv/it\\'s && chmod go-w /srv/it\\'s'\n     there\n");
@@ -168,9 +160,8 @@ static void test_a_command_with_escaped_characters_stays_whole(void **state)
     assert_int_equal(unsetenv("COLUMNS"), 0);
 }
 
-static void test_code_in_braces_stays_whole(void **state)
+static void test_code_in_braces_stays_whole(void **)
 {
-    (void)state;
     assert_int_equal(setenv("COLUMNS", "44", 1), 0);
     assert_wrapped("add(function() { if (is_ours) return polkit.Result.YES; });",
                    "add(function()\n     { if (is_ours) return polkit.Result.YES; });\n");

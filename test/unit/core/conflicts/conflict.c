@@ -83,9 +83,8 @@ static void keep_alive(struct core *core, uint64_t seq)
     }
 }
 
-static void test_a_stranger_is_named_after_a_moment_and_answered(void **unused)
+static void test_a_stranger_is_named_after_a_moment_and_answered(void **)
 {
-    (void)unused;
     struct core *core = holder();
     keep_alive(core, 5);
     step(core, 1000, frame_of(STRANGER));
@@ -106,9 +105,8 @@ static void test_a_stranger_is_named_after_a_moment_and_answered(void **unused)
     free(core);
 }
 
-static void test_the_macs_of_this_node_and_of_its_peers_are_no_strangers(void **unused)
+static void test_the_macs_of_this_node_and_of_its_peers_are_no_strangers(void **)
 {
-    (void)unused;
     struct core *core = holder();
     step(core, 1000, frame_of(2));
     step(core, 1000, frame_of(101));
@@ -132,9 +130,8 @@ static void add_other(struct core *core, uint64_t mac)
 }
 
 /* Linux answers for the VIP on each interface of its host. */
-static void test_another_interface_of_a_node_is_no_stranger(void **unused)
+static void test_another_interface_of_a_node_is_no_stranger(void **)
 {
-    (void)unused;
     struct core *core = holder();
     struct record record = record_with(1, 9, 101, MAC_NONE);
     record.link.other_mac = WIRELESS;
@@ -150,9 +147,8 @@ static void test_another_interface_of_a_node_is_no_stranger(void **unused)
     free(core);
 }
 
-static void test_the_newest_few_interfaces_of_a_node_are_known(void **unused)
+static void test_the_newest_few_interfaces_of_a_node_are_known(void **)
 {
-    (void)unused;
     struct core *core = holder();
     for (unsigned i = 0; i <= OTHER_MACS; i++) {
         struct record record = record_with(1, 9 + i, 101, MAC_NONE);
@@ -166,9 +162,8 @@ static void test_the_newest_few_interfaces_of_a_node_are_known(void **unused)
     free(core);
 }
 
-static void test_other_interfaces_are_told_at_once_and_then_in_turn(void **unused)
+static void test_other_interfaces_are_told_at_once_and_then_in_turn(void **)
 {
-    (void)unused;
     struct core *core = holder();
     assert_int_equal(core->record.link.other_mac, MAC_NONE);
     add_other(core, CABLE);
@@ -187,9 +182,8 @@ static void test_other_interfaces_are_told_at_once_and_then_in_turn(void **unuse
 }
 
 /* A standby names it, and this node itself may hear it. */
-static void test_another_interface_of_this_node_is_no_stranger_whoever_names_it(void **unused)
+static void test_another_interface_of_this_node_is_no_stranger_whoever_names_it(void **)
 {
-    (void)unused;
     struct core *core = holder();
     struct record record = record_with(1, 9, 101, WIRELESS);
     hear(core, 1, &record);
@@ -205,9 +199,8 @@ static void test_another_interface_of_this_node_is_no_stranger_whoever_names_it(
 }
 
 /* The frame was faster than the record that tells the MAC. */
-static void test_a_node_whose_record_comes_a_moment_later_is_no_stranger(void **unused)
+static void test_a_node_whose_record_comes_a_moment_later_is_no_stranger(void **)
 {
-    (void)unused;
     struct core *core = holder();
     step(core, 1000, frame_of(STRANGER));
     struct record record = record_with(1, 9, STRANGER, MAC_NONE);
@@ -224,9 +217,8 @@ static void hear_untold(struct core *core, uint64_t seq, enum vip_state state)
     hear(core, 1, &record);
 }
 
-static void test_a_node_that_has_not_told_its_mac_is_waited_for(void **unused)
+static void test_a_node_that_has_not_told_its_mac_is_waited_for(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     set_mac(core, 2);
     for (uint64_t seq = 1; seq < 12; seq++) {
@@ -241,9 +233,8 @@ static void test_a_node_that_has_not_told_its_mac_is_waited_for(void **unused)
 }
 
 /* As in the middle of an upgrade. */
-static void test_a_holder_that_never_tells_its_mac_is_no_stranger(void **unused)
+static void test_a_holder_that_never_tells_its_mac_is_no_stranger(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     uint64_t seq = 1;
     set_mac(core, 2);
@@ -278,9 +269,8 @@ static void test_a_holder_that_never_tells_its_mac_is_no_stranger(void **unused)
     free(core);
 }
 
-static void test_defence_is_one_series_and_then_one_round_a_second(void **unused)
+static void test_defence_is_one_series_and_then_one_round_a_second(void **)
 {
-    (void)unused;
     struct core *core = holder();
     unsigned announced = 0;
     keep_alive(core, 5);
@@ -305,9 +295,8 @@ static void test_defence_is_one_series_and_then_one_round_a_second(void **unused
 #define OTHER UINT64_C(0x020000000208)
 
 /* Two that alternate: the one that was seen first is not forgotten for the other one. */
-static void test_two_strangers_that_alternate_are_named_all_the_same(void **unused)
+static void test_two_strangers_that_alternate_are_named_all_the_same(void **)
 {
-    (void)unused;
     struct core *core = holder();
     keep_alive(core, 5);
     for (unsigned i = 0; i < 10; i++) {
@@ -321,9 +310,8 @@ static void test_two_strangers_that_alternate_are_named_all_the_same(void **unus
 
 /* It has no name while the first one has it; the neighbours need the holder's answer all the same
  * [SPEC R84]. */
-static void test_a_stranger_beside_the_named_one_is_answered(void **unused)
+static void test_a_stranger_beside_the_named_one_is_answered(void **)
 {
-    (void)unused;
     struct core *core = holder();
     keep_alive(core, 5);
     step(core, 1000, frame_of(STRANGER));
@@ -370,9 +358,8 @@ static uint16_t announced(struct core *core)
     }
 }
 
-static void test_a_round_is_of_the_address_in_dispute(void **unused)
+static void test_a_round_is_of_the_address_in_dispute(void **)
 {
-    (void)unused;
     struct core *core = holder();
     keep_alive(core, 5);
     step(core, 1000, frame_for(3, STRANGER));
@@ -393,9 +380,8 @@ static void test_a_round_is_of_the_address_in_dispute(void **unused)
     free(core);
 }
 
-static void test_a_standby_names_the_stranger_and_announces_nothing(void **unused)
+static void test_a_standby_names_the_stranger_and_announces_nothing(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record record = record_of(1, 1, VIP_HOLDING);
     record.link = (struct record_link){.vip = VIP_ID, .own_mac = 101};
@@ -407,9 +393,8 @@ static void test_a_standby_names_the_stranger_and_announces_nothing(void **unuse
     free(core);
 }
 
-static void test_what_another_node_has_seen_is_named_and_answered_and_not_passed_on(void **unused)
+static void test_what_another_node_has_seen_is_named_and_answered_and_not_passed_on(void **)
 {
-    (void)unused;
     struct core *core = holder();
     struct record record = record_with(1, 5, 101, STRANGER);
     hear(core, 1, &record);
@@ -424,9 +409,8 @@ static void test_what_another_node_has_seen_is_named_and_answered_and_not_passed
     free(core);
 }
 
-static void test_a_stranger_that_ignores_probes_is_gone_after_a_minute(void **unused)
+static void test_a_stranger_that_ignores_probes_is_gone_after_a_minute(void **)
 {
-    (void)unused;
     struct core *core = holder();
     keep_alive(core, 5);
     step(core, 1000, frame_of(STRANGER));
@@ -443,9 +427,8 @@ static void test_a_stranger_that_ignores_probes_is_gone_after_a_minute(void **un
     free(core);
 }
 
-static void test_a_stranger_that_stops_replying_to_probes_is_gone_in_seconds(void **unused)
+static void test_a_stranger_that_stops_replying_to_probes_is_gone_in_seconds(void **)
 {
-    (void)unused;
     struct core *core = holder();
     step(core, 1000, frame_of(STRANGER));
     for (uint64_t seq = 5; seq < 10; seq++) {
@@ -485,9 +468,8 @@ static struct change told(void)
 
 /* A kernel that was left alone with the address goes on answering; or a firewall keeps a holder
  * from being heard. */
-static void test_a_dead_node_that_still_answers_is_told_by_its_name(void **unused)
+static void test_a_dead_node_that_still_answers_is_told_by_its_name(void **)
 {
-    (void)unused;
     struct core *core = holder();
     run(core, 6 * NS_PER_S);
     assert_int_equal(core->members[1].state, MEMBER_DEAD);
@@ -512,9 +494,8 @@ static void test_a_dead_node_that_still_answers_is_told_by_its_name(void **unuse
     free(core);
 }
 
-static void test_a_mac_that_changes_is_told_at_once_and_announced(void **unused)
+static void test_a_mac_that_changes_is_told_at_once_and_announced(void **)
 {
-    (void)unused;
     struct core *core = holder();
     set_mac(core, 7);
     assert_int_equal(count(ACTION_ANNOUNCE), 1);
@@ -525,9 +506,8 @@ static void test_a_mac_that_changes_is_told_at_once_and_announced(void **unused)
     free(core);
 }
 
-static void test_a_mac_that_is_none_is_not_told_and_one_of_many_hosts_is_not_taken(void **unused)
+static void test_a_mac_that_is_none_is_not_told_and_one_of_many_hosts_is_not_taken(void **)
 {
-    (void)unused;
     struct core *core = holder();
     set_mac(core, 7);
     set_mac(core, UINT64_C(0x010000000007));
@@ -541,9 +521,8 @@ static void test_a_mac_that_is_none_is_not_told_and_one_of_many_hosts_is_not_tak
     free(core);
 }
 
-static void test_a_node_without_a_vip_tells_of_no_link(void **unused)
+static void test_a_node_without_a_vip_tells_of_no_link(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.vip_count = 0;
     struct core *core = serve_core(&config);
@@ -553,9 +532,8 @@ static void test_a_node_without_a_vip_tells_of_no_link(void **unused)
     free(core);
 }
 
-static void test_only_what_is_about_a_host_has_its_mac(void **unused)
+static void test_only_what_is_about_a_host_has_its_mac(void **)
 {
-    (void)unused;
     unsigned with_mac = 0;
     for (unsigned reason = 0; reason < REASON_COUNT; reason++) {
         with_mac += reason_has_mac((enum reason)reason) ? 1 : 0;
@@ -564,9 +542,8 @@ static void test_only_what_is_about_a_host_has_its_mac(void **unused)
     assert_true(reason_has_mac(REASON_ADDRESS_ANSWERED) && reason_has_mac(REASON_FOREIGN_GONE));
 }
 
-static void test_vips_take_turns_in_the_records(void **unused)
+static void test_vips_take_turns_in_the_records(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.vip_count = 3;
     for (uint8_t vip = 0; vip < 3; vip++) {
@@ -589,9 +566,8 @@ static void test_vips_take_turns_in_the_records(void **unused)
     free(core);
 }
 
-static void test_a_reload_keeps_what_is_known(void **unused)
+static void test_a_reload_keeps_what_is_known(void **)
 {
-    (void)unused;
     struct core *core = holder();
     keep_alive(core, 5);
     add_other(core, CABLE);
@@ -616,9 +592,8 @@ static void test_a_reload_keeps_what_is_known(void **unused)
 
 /* keepalived may still run on the host of a standby: the host answers for the VIP, and every node
  * has to know. */
-static void test_a_node_tells_that_another_program_of_its_host_has_the_vip(void **unused)
+static void test_a_node_tells_that_another_program_of_its_host_has_the_vip(void **)
 {
-    (void)unused;
     struct core *core = holder();
     struct record record = record_with(1, 9, 101, 101);
     hear(core, 1, &record);
@@ -641,10 +616,9 @@ static void test_a_node_tells_that_another_program_of_its_host_has_the_vip(void 
     free(core);
 }
 
-static void test_a_node_that_is_admitted_forgets_whom_it_saw_while_refused(void **state)
+static void test_a_node_that_is_admitted_forgets_whom_it_saw_while_refused(void **)
 {
     struct core *core = new_core();
-    (void)state;
     step(core, 1000, (struct event){.type = EVENT_DISCOVERY, .discovery.barred = true});
     for (unsigned i = 0; i < 3; i++) {
         step(core, 1000, frame_of(STRANGER));

@@ -36,9 +36,8 @@ static uint64_t claim_ns(struct core *core)
     return mono_elapsed(core->now, began);
 }
 
-static void test_it_claims_at_once_what_keepalived_gives_up(void **unused)
+static void test_it_claims_at_once_what_keepalived_gives_up(void **)
 {
-    (void)unused;
     struct core *core = refrain();
     run(core, 300 * NS_PER_MS);
     step(core, 0, freed);
@@ -46,18 +45,16 @@ static void test_it_claims_at_once_what_keepalived_gives_up(void **unused)
     free(core);
 }
 
-static void test_without_a_goodbye_it_asks_every_second(void **unused)
+static void test_without_a_goodbye_it_asks_every_second(void **)
 {
-    (void)unused;
     struct core *core = refrain();
     assert_true(claim_ns(core) > NS_PER_S);
     free(core);
 }
 
 /* The host was a node that this one had not found yet, and announces itself when it meets it. */
-static void test_frames_of_a_known_holder_prolong_no_fault(void **unused)
+static void test_frames_of_a_known_holder_prolong_no_fault(void **)
 {
-    (void)unused;
     struct core *core = refrain();
     core->arbiters[0].ever_held = true;
     step(core, 0, frame);
@@ -67,9 +64,8 @@ static void test_frames_of_a_known_holder_prolong_no_fault(void **unused)
 }
 
 /* A backup that starts first probes the address before it has heard the master's node. */
-static void test_the_fault_stops_blaming_unheard_peers_when_one_is_heard(void **unused)
+static void test_the_fault_stops_blaming_unheard_peers_when_one_is_heard(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     core->peer_heard = false;
     tick(core, 1000);
@@ -112,17 +108,15 @@ static struct slow_removal remove_slowly(uint64_t removal_ns, bool repeats)
     return ret;
 }
 
-static void test_a_prompt_removal_after_the_release_is_followed_at_once(void **unused)
+static void test_a_prompt_removal_after_the_release_is_followed_at_once(void **)
 {
-    (void)unused;
     for (uint64_t ms = 0; ms < 20; ms++) {
         assert_in_range(remove_slowly(ms * NS_PER_MS, false).outage_ns, 0, 41 * NS_PER_MS);
     }
 }
 
-static void test_a_slow_removal_after_the_release_draws_few_probes(void **unused)
+static void test_a_slow_removal_after_the_release_draws_few_probes(void **)
 {
-    (void)unused;
     for (uint64_t ms = 20; ms < 650; ms += 10) {
         const struct slow_removal removal = remove_slowly(ms * NS_PER_MS, ms % 20 == 0);
         assert_in_range(removal.probes, 3, 8);
@@ -131,9 +125,8 @@ static void test_a_slow_removal_after_the_release_draws_few_probes(void **unused
 }
 
 /* Faster probes would exceed a switch's limit on ARP packets. */
-static void test_replies_do_not_hurry_the_probes_of_a_node_that_has_heard_no_peer(void **unused)
+static void test_replies_do_not_hurry_the_probes_of_a_node_that_has_heard_no_peer(void **)
 {
-    (void)unused;
     struct core *core = refrain();
     core->peer_heard = false;
     step(core, 0, freed);
@@ -148,9 +141,8 @@ static void test_replies_do_not_hurry_the_probes_of_a_node_that_has_heard_no_pee
 }
 
 /* A goodbye that is followed by nothing, or that nobody meant. */
-static void test_a_host_that_stays_is_left_alone(void **unused)
+static void test_a_host_that_stays_is_left_alone(void **)
 {
-    (void)unused;
     struct core *core = refrain();
     step(core, 0, freed);
     for (unsigned i = 0; i < 300; i++) {
@@ -162,9 +154,8 @@ static void test_a_host_that_stays_is_left_alone(void **unused)
     free(core);
 }
 
-static void test_a_holder_does_not_care(void **unused)
+static void test_a_holder_does_not_care(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     step(core, 0, freed);
@@ -174,9 +165,8 @@ static void test_a_holder_does_not_care(void **unused)
 }
 
 /* They tell for a while what they saw before the goodbye, which not everybody hears. */
-static void test_others_that_have_seen_it_make_nobody_name_it_again(void **unused)
+static void test_others_that_have_seen_it_make_nobody_name_it_again(void **)
 {
-    (void)unused;
     struct core *core = refrain();
     struct record other = record_of(1, 1, VIP_STANDBY);
     other.link = (struct record_link){
@@ -199,9 +189,8 @@ static void test_others_that_have_seen_it_make_nobody_name_it_again(void **unuse
 }
 
 /* Of a program on the holder's host: its kernel goes on answering, and nobody else may serve. */
-static void test_what_a_program_takes_from_the_holder_is_not_claimed_elsewhere(void **unused)
+static void test_what_a_program_takes_from_the_holder_is_not_claimed_elsewhere(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct core *core = serve_core(&config);
     struct record other = record_of(1, 1, VIP_HOLDING);

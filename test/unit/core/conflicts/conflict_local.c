@@ -21,9 +21,8 @@ static unsigned taken_told(struct core *core)
 }
 
 /* `vipgossip migrate` on that node has to see when keepalived releases them. */
-static void test_a_node_that_joins_learns_at_once_which_vips_are_taken(void **unused)
+static void test_a_node_that_joins_learns_at_once_which_vips_are_taken(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.vip_count = 4;
     for (uint8_t vip = 0; vip < config.vip_count; vip++) {
@@ -65,9 +64,8 @@ static struct core *holder_beside_copy(struct record *record)
 }
 
 /* Clients that have learnt that host's MAC would otherwise wait for the periodic announcement. */
-static void test_the_holder_announces_when_a_stray_copy_or_its_host_goes(void **unused)
+static void test_the_holder_announces_when_a_stray_copy_or_its_host_goes(void **)
 {
-    (void)unused;
     struct record record;
     struct core *core = holder_beside_copy(&record);
     record.link.foreign_mac = MAC_NONE;

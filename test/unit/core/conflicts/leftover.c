@@ -34,9 +34,8 @@ static void expect_successor_only_after_the_lifetime(struct cluster *cluster)
     cluster_free(cluster);
 }
 
-static void test_the_restart_of_a_standby_clears_no_mark(void **state)
+static void test_the_restart_of_a_standby_clears_no_mark(void **)
 {
-    (void)state;
     for (uint64_t seed = 2; seed <= 20; seed += 2) {
         struct cluster *cluster = start_with_leftover(seed);
         cluster_stop(cluster, B);
@@ -46,9 +45,8 @@ static void test_the_restart_of_a_standby_clears_no_mark(void **state)
     }
 }
 
-static void test_probes_from_behind_a_blocked_port_clear_no_mark(void **state)
+static void test_probes_from_behind_a_blocked_port_clear_no_mark(void **)
 {
-    (void)state;
     for (uint64_t seed = 0; seed <= 20; seed += 2) {
         struct cluster *cluster = start_with_leftover(seed);
         cluster_block_port(cluster, B, CLUSTER_ALL_VIPS, true);
@@ -58,9 +56,8 @@ static void test_probes_from_behind_a_blocked_port_clear_no_mark(void **state)
     }
 }
 
-static void test_a_drained_voter_notices_that_a_frozen_host_dies(void **state)
+static void test_a_drained_voter_notices_that_a_frozen_host_dies(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(2);
     config.kernel_lease_s = 20;
     config.witnesses = BIT(C);
@@ -76,9 +73,8 @@ static void test_a_drained_voter_notices_that_a_frozen_host_dies(void **state)
 }
 
 /* The old kernel replies to clients too, so the successor announces every second. */
-static void test_the_mark_covers_the_pool_address_of_a_killed_holder(void **state)
+static void test_the_mark_covers_the_pool_address_of_a_killed_holder(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.pooled = 1;
     config.kernel_lease_s = 20;
@@ -95,9 +91,8 @@ static void test_the_mark_covers_the_pool_address_of_a_killed_holder(void **stat
     cluster_free(cluster);
 }
 
-static void test_a_rescheduled_container_does_not_wait_for_a_killed_holder(void **state)
+static void test_a_rescheduled_container_does_not_wait_for_a_killed_holder(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.pooled = 1;
     config.kernel_lease_s = 20;
@@ -112,9 +107,8 @@ static void test_a_rescheduled_container_does_not_wait_for_a_killed_holder(void 
     cluster_free(cluster);
 }
 
-static void test_filtered_ports_hide_no_kernel_and_delay_no_failover(void **state)
+static void test_filtered_ports_hide_no_kernel_and_delay_no_failover(void **)
 {
-    (void)state;
     for (uint64_t seed = 2; seed <= 6; seed += 2) {
         struct cluster_config config = ranked(seed);
         config.filtered = BIT(A) | BIT(B) | BIT(C);

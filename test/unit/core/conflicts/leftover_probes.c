@@ -101,9 +101,8 @@ static void reply_from_virtual_mac(void)
                         .frame = {.mac = {0, 0, 0x5E, 0, 1, 1}, .is_virtual = true}});
 }
 
-static void test_a_dead_host_gets_the_same_few_probes_however_late_the_timers_are(void **state)
+static void test_a_dead_host_gets_the_same_few_probes_however_late_the_timers_are(void **)
 {
-    (void)state;
     for (unsigned run = 0; run < 8; run++) {
         const bool is_quorum = run % 2 == 0;
         begin(is_quorum ? VIP_QUORUM : VIP_AVAILABLE, LIFETIME_NS);
@@ -119,9 +118,8 @@ static void report_closed_port(void)
     step(scene.core, 1, (struct event){.type = EVENT_UNREACHABLE, .unreachable.peer = HOLDER});
 }
 
-static void test_silence_proves_nothing_beside_a_closed_port(void **state)
+static void test_silence_proves_nothing_beside_a_closed_port(void **)
 {
-    (void)state;
     for (unsigned was_rejected_before = 0; was_rejected_before < 2; was_rejected_before++) {
         begin(VIP_QUORUM, LIFETIME_NS);
         scene.core->members[HOLDER].confirmed = scene.core->now;
@@ -136,9 +134,8 @@ static void test_silence_proves_nothing_beside_a_closed_port(void **state)
     }
 }
 
-static void test_silence_proves_nothing_on_an_untested_port_even_after_a_reload(void **state)
+static void test_silence_proves_nothing_on_an_untested_port_even_after_a_reload(void **)
 {
-    (void)state;
     begin(VIP_QUORUM, LIFETIME_NS);
     set_port(true, 0);
     struct core_config config = scene.core->config;
@@ -147,9 +144,8 @@ static void test_silence_proves_nothing_on_an_untested_port_even_after_a_reload(
     expect_wait_for_expiry();
 }
 
-static void test_silence_proves_nothing_after_failed_verifications(void **state)
+static void test_silence_proves_nothing_after_failed_verifications(void **)
 {
-    (void)state;
     begin(VIP_QUORUM, LIFETIME_NS);
     play(BIT(HOLDER) | BIT(VOTER), 6 * NS_PER_S);
     /* An announcement does not pass for the reply that is still awaited. */
@@ -159,18 +155,16 @@ static void test_silence_proves_nothing_after_failed_verifications(void **state)
     expect_wait_for_expiry();
 }
 
-static void test_silence_proves_nothing_to_a_node_that_is_cut_off(void **state)
+static void test_silence_proves_nothing_to_a_node_that_is_cut_off(void **)
 {
-    (void)state;
     begin(VIP_QUORUM, LIFETIME_NS);
     set_port(false, 1);
     scene.core->reaches[0].contact.flags = CONTACT_CUT_OFF;
     expect_wait_for_expiry();
 }
 
-static void test_silence_has_to_do_in_mode_available_or_without_a_lifetime(void **state)
+static void test_silence_has_to_do_in_mode_available_or_without_a_lifetime(void **)
 {
-    (void)state;
     for (int is_quorum = 0; is_quorum <= 1; is_quorum++) {
         begin(is_quorum ? VIP_QUORUM : VIP_AVAILABLE, is_quorum ? 0 : LIFETIME_NS);
         set_port(true, 0);
@@ -178,9 +172,8 @@ static void test_silence_has_to_do_in_mode_available_or_without_a_lifetime(void 
     }
 }
 
-static void test_a_reply_from_the_virtual_mac_shows_that_probes_pass(void **state)
+static void test_a_reply_from_the_virtual_mac_shows_that_probes_pass(void **)
 {
-    (void)state;
     begin(VIP_QUORUM, LIFETIME_NS);
     set_port(true, 0);
     for (unsigned beat = 0; !scene.core->verifies[0].waits; beat++) {
@@ -192,9 +185,8 @@ static void test_a_reply_from_the_virtual_mac_shows_that_probes_pass(void **stat
     assert_false(is_marked_after(DEATH_NS));
 }
 
-static void test_silence_counts_once_the_kernel_has_replied(void **state)
+static void test_silence_counts_once_the_kernel_has_replied(void **)
 {
-    (void)state;
     begin(VIP_QUORUM, LIFETIME_NS);
     set_port(true, 0);
     await_mark();
@@ -212,9 +204,8 @@ static void reply_as_proxy(bool is_gateway)
                                   .is_proxy = !is_gateway}});
 }
 
-static void test_only_mode_quorum_counts_a_former_holder_that_is_a_proxy(void **state)
+static void test_only_mode_quorum_counts_a_former_holder_that_is_a_proxy(void **)
 {
-    (void)state;
     for (unsigned run = 0; run < 4; run++) {
         const bool is_quorum = run % 2 == 0;
         begin(is_quorum ? VIP_QUORUM : VIP_AVAILABLE, LIFETIME_NS);
@@ -224,9 +215,8 @@ static void test_only_mode_quorum_counts_a_former_holder_that_is_a_proxy(void **
     }
 }
 
-static void test_a_proxy_may_be_an_unheard_holder_until_the_lifetime_has_passed(void **state)
+static void test_a_proxy_may_be_an_unheard_holder_until_the_lifetime_has_passed(void **)
 {
-    (void)state;
     static const struct {
         uint64_t uptime_ns;
         enum vip_mode mode;
@@ -250,9 +240,8 @@ static void test_a_proxy_may_be_an_unheard_holder_until_the_lifetime_has_passed(
     }
 }
 
-static void test_a_virtual_mac_that_outlasts_the_lease_is_waited_out(void **state)
+static void test_a_virtual_mac_that_outlasts_the_lease_is_waited_out(void **)
 {
-    (void)state;
     begin(VIP_QUORUM, LIFETIME_NS);
     await_mark();
     for (unsigned i = 0; i < 5; i++) {
@@ -263,9 +252,8 @@ static void test_a_virtual_mac_that_outlasts_the_lease_is_waited_out(void **stat
     assert_false(is_marked_after(NS_PER_S));
 }
 
-static void test_with_a_second_path_the_probes_pause_until_a_neighbour_replies(void **state)
+static void test_with_a_second_path_the_probes_pause_until_a_neighbour_replies(void **)
 {
-    (void)state;
     begin(VIP_QUORUM, LIFETIME_NS);
     set_port(false, 1);
     await_mark();
@@ -280,9 +268,8 @@ static void test_with_a_second_path_the_probes_pause_until_a_neighbour_replies(v
     assert_int_equal(scene.unicasts, 8);
 }
 
-static void test_only_the_second_and_third_announcements_may_be_omitted(void **state)
+static void test_only_the_second_and_third_announcements_may_be_omitted(void **)
 {
-    (void)state;
     struct core *core = new_core();
     hold(core);
     for (unsigned steps = 0, sent = 0; sent < 5; steps++) {

@@ -39,9 +39,8 @@ static void assert_b_serves_for(struct cluster *cluster, uint64_t span_ns)
     assert_int_equal(cluster_holders(cluster, 0), BIT(B));
 }
 
-static void test_the_node_that_served_keeps_the_vip_without_preempt(void **state)
+static void test_the_node_that_served_keeps_the_vip_without_preempt(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 16; seed += 2) {
         struct cluster_config config = ranked(seed);
         config.node_count = seed > 8 ? 2 : 3;
@@ -53,9 +52,8 @@ static void test_the_node_that_served_keeps_the_vip_without_preempt(void **state
     }
 }
 
-static void test_the_delay_of_a_preferred_node_counts_from_the_meeting(void **state)
+static void test_the_delay_of_a_preferred_node_counts_from_the_meeting(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.preempt_delay_ns = MS(5000);
     struct cluster *cluster = start_without_a(&config);
@@ -66,9 +64,8 @@ static void test_the_delay_of_a_preferred_node_counts_from_the_meeting(void **st
     cluster_free(cluster);
 }
 
-static void test_a_node_that_started_alone_has_served_once_its_link_replies(void **state)
+static void test_a_node_that_started_alone_has_served_once_its_link_replies(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.preempt = false;
     struct cluster *cluster = cluster_new(&config);
@@ -95,9 +92,8 @@ static struct cluster *cut_off_a(bool is_alone, uint64_t blocked_ns)
     return cluster;
 }
 
-static void test_a_standby_that_was_cut_off_gives_the_vip_back(void **state)
+static void test_a_standby_that_was_cut_off_gives_the_vip_back(void **)
 {
-    (void)state;
     for (int is_alone = 0; is_alone <= 1; is_alone++) {
         struct cluster *cluster = cut_off_a(is_alone, MS(10000));
         cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
@@ -107,9 +103,8 @@ static void test_a_standby_that_was_cut_off_gives_the_vip_back(void **state)
 }
 
 /* B would yield to a holder that does not hear it [SPEC R68], so the link has to decide first. */
-static void test_a_standby_that_was_cut_off_yields_without_a_heartbeat(void **state)
+static void test_a_standby_that_was_cut_off_yields_without_a_heartbeat(void **)
 {
-    (void)state;
     for (int is_alone = 0; is_alone <= 1; is_alone++) {
         for (uint64_t blocked_ns = MS(5000); blocked_ns < MS(6000); blocked_ns += MS(70)) {
             struct cluster *cluster = cut_off_a(is_alone, blocked_ns);
@@ -123,9 +118,8 @@ static void test_a_standby_that_was_cut_off_yields_without_a_heartbeat(void **st
     }
 }
 
-static void test_a_holder_waits_for_an_isolated_one_only_for_a_while(void **state)
+static void test_a_holder_waits_for_an_isolated_one_only_for_a_while(void **)
 {
-    (void)state;
     struct cluster *cluster = cut_off_a(true, MS(5000));
     cluster_cut(cluster, B, A, true);
     cluster_block_port(cluster, A, CLUSTER_ALL_VIPS, false);
@@ -138,9 +132,8 @@ static void test_a_holder_waits_for_an_isolated_one_only_for_a_while(void **stat
 
 /* B was deaf when A last heard it. It has recovered since, and takes over from C. Only its
  * announcements reach A. */
-static void test_an_old_report_of_deafness_does_not_make_an_isolated_holder_announce(void **state)
+static void test_an_old_report_of_deafness_does_not_make_an_isolated_holder_announce(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.preempt = false;
     struct cluster *cluster = cluster_new(&config);
@@ -166,9 +159,8 @@ static void test_an_old_report_of_deafness_does_not_make_an_isolated_holder_anno
     cluster_free(cluster);
 }
 
-static void test_with_spread_the_node_returns_with_its_own_vips(void **state)
+static void test_with_spread_the_node_returns_with_its_own_vips(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 48; seed += 2) {
         const uint8_t node = (uint8_t)(seed % NODES);
         struct cluster_config config = usual(seed);
@@ -202,9 +194,8 @@ static void count_wins(void *arg, const struct cluster_news *news)
     }
 }
 
-static void test_the_winner_learns_of_a_split_brain_that_the_link_resolved(void **state)
+static void test_the_winner_learns_of_a_split_brain_that_the_link_resolved(void **)
 {
-    (void)state;
     unsigned wins[2] = {0};
     struct cluster_config config = ranked(1);
     config.node_count = 2;
@@ -230,9 +221,8 @@ static void test_the_winner_learns_of_a_split_brain_that_the_link_resolved(void 
 }
 
 /* The kernel of a killed daemon still answers for the VIP when the port forwards again. */
-static void test_the_last_node_announces_when_its_isolation_ends(void **state)
+static void test_the_last_node_announces_when_its_isolation_ends(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 8; seed += 2) {
         struct cluster_config config = ranked(seed);
         config.node_count = 2;
@@ -252,9 +242,8 @@ static void test_the_last_node_announces_when_its_isolation_ends(void **state)
     }
 }
 
-static void test_a_new_node_meets_the_holder_before_its_isolation_ends(void **state)
+static void test_a_new_node_meets_the_holder_before_its_isolation_ends(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 40; seed += 2) {
         struct cluster_config config = ranked(seed);
         config.preempt = false;

@@ -75,9 +75,8 @@ static struct core *standby_core(uint16_t address_count)
     return core;
 }
 
-static void test_the_holder_is_asked_for_soon_and_then_rarely(void **unused)
+static void test_the_holder_is_asked_for_soon_and_then_rarely(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     uint64_t span_ns;
     assert_true(wait_asked(core, 3 * NS_PER_S, &span_ns));
@@ -94,9 +93,8 @@ static void test_the_holder_is_asked_for_soon_and_then_rarely(void **unused)
     free(core);
 }
 
-static void test_three_questions_without_an_answer_and_the_holder_is_missed(void **unused)
+static void test_three_questions_without_an_answer_and_the_holder_is_missed(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     uint64_t span_ns;
     for (unsigned i = 0; i < 6; i++) {
@@ -115,9 +113,8 @@ static void test_three_questions_without_an_answer_and_the_holder_is_missed(void
     free(core);
 }
 
-static void test_only_the_holder_s_answer_for_that_address_counts(void **unused)
+static void test_only_the_holder_s_answer_for_that_address_counts(void **)
 {
-    (void)unused;
     struct core *core = standby_core(3);
     uint64_t span_ns;
     assert_true(wait_asked(core, 3 * NS_PER_S, &span_ns));
@@ -139,9 +136,8 @@ static void test_only_the_holder_s_answer_for_that_address_counts(void **unused)
 }
 
 /* Proxy ARP: it may answer for everybody. Where the holder is the gateway it answers for itself. */
-static void test_the_answer_of_a_gateway_says_nothing_unless_it_is_the_holder(void **unused)
+static void test_the_answer_of_a_gateway_says_nothing_unless_it_is_the_holder(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     uint64_t span_ns;
     struct event gateway = frame_of(0, OTHER_MAC);
@@ -160,9 +156,8 @@ static void test_the_answer_of_a_gateway_says_nothing_unless_it_is_the_holder(vo
     free(core);
 }
 
-static void test_a_holder_with_other_addresses_is_not_asked_for(void **unused)
+static void test_a_holder_with_other_addresses_is_not_asked_for(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     uint64_t span_ns;
     core->config.vips[0].addresses = 7; /* as after a reload that the holder has not had yet */
@@ -171,9 +166,8 @@ static void test_a_holder_with_other_addresses_is_not_asked_for(void **unused)
     free(core);
 }
 
-static void test_it_is_known_since_when_nobody_verifies_it(void **unused)
+static void test_it_is_known_since_when_nobody_verifies_it(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     assert_int_equal(view_of(core).verified_ns, VIEW_UNKNOWN_NS);
     struct record record = record_of(2, 1, VIP_STANDBY);
@@ -189,9 +183,8 @@ static void test_it_is_known_since_when_nobody_verifies_it(void **unused)
     free(core);
 }
 
-static void test_an_address_that_is_not_answered_for_is_asked_for_until_it_is(void **unused)
+static void test_an_address_that_is_not_answered_for_is_asked_for_until_it_is(void **)
 {
-    (void)unused;
     struct core *core = standby_core(2);
     uint64_t span_ns;
     assert_true(wait_asked(core, 3 * NS_PER_S, &span_ns));
@@ -204,9 +197,8 @@ static void test_an_address_that_is_not_answered_for_is_asked_for_until_it_is(vo
     free(core);
 }
 
-static void test_another_holder_is_asked_for_anew(void **unused)
+static void test_another_holder_is_asked_for_anew(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     uint64_t span_ns;
     assert_true(wait_asked(core, 3 * NS_PER_S, &span_ns));
@@ -223,9 +215,8 @@ static void test_another_holder_is_asked_for_anew(void **unused)
     free(core);
 }
 
-static void test_the_word_of_others_counts_for_the_holder_that_it_names(void **unused)
+static void test_the_word_of_others_counts_for_the_holder_that_it_names(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     struct record record = record_of(2, 1, VIP_STANDBY);
     record.link = (struct record_link){.vip = VIP_ID, .own_mac = OTHER_MAC, .reached_holder = 1001};
@@ -244,9 +235,8 @@ static void test_the_word_of_others_counts_for_the_holder_that_it_names(void **u
     free(core);
 }
 
-static void test_who_has_no_interface_or_is_no_candidate_does_not_ask(void **unused)
+static void test_who_has_no_interface_or_is_no_candidate_does_not_ask(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     uint64_t span_ns;
     step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = false}});
@@ -263,9 +253,8 @@ static void test_who_has_no_interface_or_is_no_candidate_does_not_ask(void **unu
     free(core);
 }
 
-static void test_a_word_outlives_a_reload_and_not_a_restart(void **unused)
+static void test_a_word_outlives_a_reload_and_not_a_restart(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     struct record record = record_of(2, 1, VIP_STANDBY);
     record.link = (struct record_link){.vip = VIP_ID, .own_mac = OTHER_MAC, .reached_holder = 1001};
@@ -285,9 +274,8 @@ static void test_a_word_outlives_a_reload_and_not_a_restart(void **unused)
     free(core);
 }
 
-static void test_the_end_of_a_miss_is_sent_at_once(void **unused)
+static void test_the_end_of_a_miss_is_sent_at_once(void **)
 {
-    (void)unused;
     struct core *core = standby_core(1);
     uint64_t span_ns;
     while (core->record.link.unreached_holder == ID_NONE) {

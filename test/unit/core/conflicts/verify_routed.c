@@ -20,12 +20,11 @@ static void node_says(struct core *core, enum vip_state state, uint32_t epoch)
     hear(core, 1, &record);
 }
 
-static void test_a_new_holder_has_a_higher_epoch_than_any_that_it_knows(void **unused)
+static void test_a_new_holder_has_a_higher_epoch_than_any_that_it_knows(void **)
 {
     static const struct {
         uint32_t stored, heard, expected;
     } cases[] = {{0, 0, 1}, {7, 3, 8}, {3, 7, 8}, {0, UINT32_MAX, UINT32_MAX}};
-    (void)unused;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct core *core = routed_core(cases[i].stored);
         node_says(core, VIP_STANDBY, cases[i].heard);
@@ -42,9 +41,8 @@ static void test_a_new_holder_has_a_higher_epoch_than_any_that_it_knows(void **u
     }
 }
 
-static void test_a_vip_on_a_link_has_no_epoch(void **unused)
+static void test_a_vip_on_a_link_has_no_epoch(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     assert_int_equal(core_record(core)->epoch, 0);
@@ -69,7 +67,7 @@ static struct vip_view after_pings(struct core *core, uint32_t holder_epoch, uin
     return view;
 }
 
-static void test_a_routed_vip_is_verified_by_what_its_pings_bring(void **unused)
+static void test_a_routed_vip_is_verified_by_what_its_pings_bring(void **)
 {
     static const struct {
         uint32_t holder_epoch;
@@ -82,7 +80,6 @@ static void test_a_routed_vip_is_verified_by_what_its_pings_bring(void **unused)
         {1, BIT(PING_NODE_REPLIED), 0, 0}, /* pings to the VIP are filtered */
         {1, 0, 0, 0},                      /* ICMP is filtered */
     };
-    (void)unused;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct core *core = routed_core(0);
         struct vip_view view = after_pings(core, cases[i].holder_epoch, cases[i].news);
@@ -92,20 +89,18 @@ static void test_a_routed_vip_is_verified_by_what_its_pings_bring(void **unused)
     }
 }
 
-static void test_a_routed_vip_that_stops_replying_is_missed(void **unused)
+static void test_a_routed_vip_that_stops_replying_is_missed(void **)
 {
     struct core *core = routed_core(0);
-    (void)unused;
     assert_int_equal(after_pings(core, 1, BIT(PING_VIP_REPLIED) | BIT(PING_CONFIRMED)).verified, 1);
     assert_int_equal(after_pings(core, 1, BIT(PING_NODE_REPLIED)).unverified, 1);
     free(core);
 }
 
-static void test_a_holder_reports_its_assignment_at_once_and_for_this_tenure_only(void **unused)
+static void test_a_holder_reports_its_assignment_at_once_and_for_this_tenure_only(void **)
 {
     const struct event done = {.type = EVENT_ASSIGNED, .assigned = {0, ASSIGNED_YES}};
     struct core *core = routed_core(0);
-    (void)unused;
     step(core, 1, done);
     node_says(core, VIP_STANDBY, 0);
     kernel_says(core, ADDRESS_ADDED, 0);
@@ -140,9 +135,8 @@ static unsigned probes_of(bool is_drained, enum assigned assigned)
     return ret;
 }
 
-static void test_probes_wait_for_the_provider_and_hurry_for_a_drain(void **unused)
+static void test_probes_wait_for_the_provider_and_hurry_for_a_drain(void **)
 {
-    (void)unused;
     assert_int_equal(probes_of(false, ASSIGNED_PENDING), 0);
     assert_in_range(probes_of(false, ASSIGNED_YES), 1, 4);
     assert_in_range(probes_of(true, ASSIGNED_UNKNOWN), 8, 14);

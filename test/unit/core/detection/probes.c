@@ -26,18 +26,16 @@ static struct core *new_core_that_must_probe(void)
     return core;
 }
 
-static void test_a_prompt_keeper_does_not_delay_a_claim(void **state)
+static void test_a_prompt_keeper_does_not_delay_a_claim(void **)
 {
-    (void)state;
     struct core *core = new_core_that_must_probe();
     assert_int_equal(count_for(core, 149 * NS_PER_MS, ACTION_PROBE), 3);
     assert_int_equal(count_for(core, NS_PER_MS, ACTION_ADDRESS_ADD), 1);
     free(core);
 }
 
-static void test_a_claim_waits_for_the_replies_to_a_probe_that_left_late(void **state)
+static void test_a_claim_waits_for_the_replies_to_a_probe_that_left_late(void **)
 {
-    (void)state;
     struct core *core = new_core_that_must_probe();
     stall_keeper();
     assert_int_equal(count_for(core, 170 * NS_PER_MS, ACTION_PROBE), 1);
@@ -48,9 +46,8 @@ static void test_a_claim_waits_for_the_replies_to_a_probe_that_left_late(void **
     free(core);
 }
 
-static void test_a_claim_waits_until_the_keeper_has_read_the_replies(void **state)
+static void test_a_claim_waits_until_the_keeper_has_read_the_replies(void **)
 {
-    (void)state;
     struct core *core = new_core_that_must_probe();
     assert_int_equal(count_for(core, 110 * NS_PER_MS, ACTION_PROBE), 3);
     stall_keeper();
@@ -61,9 +58,8 @@ static void test_a_claim_waits_until_the_keeper_has_read_the_replies(void **stat
     free(core);
 }
 
-static void test_a_stall_after_a_foreign_release_lets_no_claim_through(void **state)
+static void test_a_stall_after_a_foreign_release_lets_no_claim_through(void **)
 {
-    (void)state;
     struct core *core = new_core_that_must_probe();
     tick(core, 0);
     step(core, 0, foreign_frame);
@@ -76,9 +72,8 @@ static void test_a_stall_after_a_foreign_release_lets_no_claim_through(void **st
     free(core);
 }
 
-static void test_a_fault_lasts_while_the_keeper_stalls_and_wakes_no_timer(void **state)
+static void test_a_fault_lasts_while_the_keeper_stalls_and_wakes_no_timer(void **)
 {
-    (void)state;
     struct core *core = new_core_that_must_probe();
     tick(core, 0);
     step(core, 0, foreign_frame);
@@ -92,9 +87,8 @@ static void test_a_fault_lasts_while_the_keeper_stalls_and_wakes_no_timer(void *
     free(core);
 }
 
-static void test_a_node_is_not_ready_while_its_keeper_stalls(void **state)
+static void test_a_node_is_not_ready_while_its_keeper_stalls(void **)
 {
-    (void)state;
     struct core *core = new_core_that_must_probe();
     stall_keeper();
     run(core, 2 * T_NS - 1);
@@ -107,9 +101,8 @@ static void test_a_node_is_not_ready_while_its_keeper_stalls(void **state)
     free(core);
 }
 
-static void test_a_foreign_host_does_not_seem_gone_while_the_keeper_stalls(void **state)
+static void test_a_foreign_host_does_not_seem_gone_while_the_keeper_stalls(void **)
 {
-    (void)state;
     struct core *core = new_core();
     step(core, 0, own_link);
     kernel_says(core, ADDRESS_ADDED, 0);
@@ -124,9 +117,8 @@ static void test_a_foreign_host_does_not_seem_gone_while_the_keeper_stalls(void 
     free(core);
 }
 
-static void test_new_addresses_are_not_announced_before_the_keeper_has_probed_them(void **state)
+static void test_new_addresses_are_not_announced_before_the_keeper_has_probed_them(void **)
 {
-    (void)state;
     struct core *core = new_core();
     step(core, 0, own_link);
     kernel_says(core, ADDRESS_ADDED, 0);
@@ -168,18 +160,16 @@ static struct core *new_standby(void)
     return core;
 }
 
-static void test_answered_verifications_need_no_sync(void **state)
+static void test_answered_verifications_need_no_sync(void **)
 {
-    (void)state;
     struct core *core = new_standby();
     assert_int_equal(stand_by(core, 20 * NS_PER_S, true), 0);
     assert_int_equal(core->verifies[0].result, VERIFIED_YES);
     free(core);
 }
 
-static void test_a_holder_is_not_missed_while_the_keeper_stalls(void **state)
+static void test_a_holder_is_not_missed_while_the_keeper_stalls(void **)
 {
-    (void)state;
     struct core *core = new_standby();
     stall_keeper();
     assert_int_equal(stand_by(core, 8 * NS_PER_S, false), 1);
@@ -190,9 +180,8 @@ static void test_a_holder_is_not_missed_while_the_keeper_stalls(void **state)
     free(core);
 }
 
-static void test_a_sync_does_not_cover_a_later_probe(void **state)
+static void test_a_sync_does_not_cover_a_later_probe(void **)
 {
-    (void)state;
     struct core *core = new_standby();
     const struct event synced = {.type = EVENT_SYNCED};
     stall_keeper();

@@ -24,9 +24,8 @@ static void run_with_one_holder(struct cluster *cluster, uint64_t span_ns)
     }
 }
 
-static void test_a_stall_at_any_moment_does_not_hide_a_frozen_holders_kernel(void **state)
+static void test_a_stall_at_any_moment_does_not_hide_a_frozen_holders_kernel(void **)
 {
-    (void)state;
     for (uint64_t run = 0; run < 60; run++) {
         struct cluster_config config = ranked(QUORUM * (run + 1));
         config.witnesses = BIT(C);
@@ -41,9 +40,8 @@ static void test_a_stall_at_any_moment_does_not_hide_a_frozen_holders_kernel(voi
     }
 }
 
-static void test_a_stall_does_not_hide_a_holder_that_replies_on_the_link(void **state)
+static void test_a_stall_does_not_hide_a_holder_that_replies_on_the_link(void **)
 {
-    (void)state;
     for (uint64_t run = 0; run < 40; run++) {
         struct cluster_config config = ranked(AVAILABLE + 2 * run);
         config.node_count = 2;
@@ -58,9 +56,8 @@ static void test_a_stall_does_not_hide_a_holder_that_replies_on_the_link(void **
     }
 }
 
-static void test_the_next_standby_replaces_one_whose_keeper_stays_frozen(void **state)
+static void test_the_next_standby_replaces_one_whose_keeper_stays_frozen(void **)
 {
-    (void)state;
     for (uint64_t seed = AVAILABLE; seed <= QUORUM; seed++) {
         struct cluster_config config = ranked(seed);
         config.node_count = 5;
@@ -74,9 +71,8 @@ static void test_the_next_standby_replaces_one_whose_keeper_stays_frozen(void **
     }
 }
 
-static void test_the_only_standby_takes_over_as_soon_as_its_keeper_resumes(void **state)
+static void test_the_only_standby_takes_over_as_soon_as_its_keeper_resumes(void **)
 {
-    (void)state;
     for (uint64_t seed = AVAILABLE; seed <= QUORUM; seed++) {
         struct cluster_config config = ranked(seed);
         config.witnesses = BIT(C);

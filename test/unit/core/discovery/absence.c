@@ -72,9 +72,8 @@ static void assert_undisturbed(const struct cluster *cluster)
     assert_int_equal(cluster_unserved_ns(cluster, 0), 0);
 }
 
-static void test_blocked_heartbeats_and_their_repair_move_nothing(void **state)
+static void test_blocked_heartbeats_and_their_repair_move_nothing(void **)
 {
-    (void)state;
     for (unsigned variant = 0; variant < 16; variant++) {
         struct cluster_config config = open_config((variant & 1) != 0 ? 3 : 2);
         const uint8_t node = (variant & 2) != 0 ? B : A;
@@ -90,9 +89,8 @@ static void test_blocked_heartbeats_and_their_repair_move_nothing(void **state)
     }
 }
 
-static void test_the_shortest_forget_after_makes_no_second_holder(void **state)
+static void test_the_shortest_forget_after_makes_no_second_holder(void **)
 {
-    (void)state;
     for (unsigned variant = 0; variant < 8; variant++) {
         struct cluster_config config = open_config((variant & 1) != 0 ? 3 : 2);
         config.forget_after_ns = NS_PER_S;
@@ -104,9 +102,8 @@ static void test_the_shortest_forget_after_makes_no_second_holder(void **state)
     }
 }
 
-static void test_two_holders_keep_one_vip_each(void **state)
+static void test_two_holders_keep_one_vip_each(void **)
 {
-    (void)state;
     struct cluster_config config = open_config(2);
     config.vip_count = 2;
     struct cluster *cluster = form_with(&config);
@@ -120,9 +117,8 @@ static void test_two_holders_keep_one_vip_each(void **state)
     cluster_free(cluster);
 }
 
-static void test_a_standby_that_hears_nothing_still_replaces_an_unhealthy_holder(void **state)
+static void test_a_standby_that_hears_nothing_still_replaces_an_unhealthy_holder(void **)
 {
-    (void)state;
     struct cluster *cluster = form(2);
     block_heartbeats(cluster, B, false);
     cluster_run(cluster, WEEKEND_NS);
@@ -133,9 +129,8 @@ static void test_a_standby_that_hears_nothing_still_replaces_an_unhealthy_holder
 }
 
 /* The two standbys exchange no link probes until both have taken the VIP. */
-static void test_standbys_that_do_not_hear_each_other_still_agree_on_a_successor(void **state)
+static void test_standbys_that_do_not_hear_each_other_still_agree_on_a_successor(void **)
 {
-    (void)state;
     struct cluster *cluster = form(3);
     block_heartbeats(cluster, C, true);
     cluster_run(cluster, WEEKEND_NS);
@@ -145,9 +140,8 @@ static void test_standbys_that_do_not_hear_each_other_still_agree_on_a_successor
     cluster_free(cluster);
 }
 
-static void test_a_node_that_restarts_behind_the_firewall_stays_a_member(void **state)
+static void test_a_node_that_restarts_behind_the_firewall_stays_a_member(void **)
 {
-    (void)state;
     struct cluster *cluster = form(2);
     cluster_stop(cluster, B);
     settle(cluster);
@@ -162,9 +156,8 @@ static void test_a_node_that_restarts_behind_the_firewall_stays_a_member(void **
     cluster_free(cluster);
 }
 
-static void test_an_operator_can_forget_an_unheard_node_only_once_it_has_stopped(void **state)
+static void test_an_operator_can_forget_an_unheard_node_only_once_it_has_stopped(void **)
 {
-    (void)state;
     struct cluster_config config = open_config(2);
     config.forget_after_ns = 60 * NS_PER_M;
     struct cluster *cluster = form_with(&config);
@@ -178,9 +171,8 @@ static void test_an_operator_can_forget_an_unheard_node_only_once_it_has_stopped
 }
 
 /* B cannot see C on the link, so it forgets C and tells the holder. */
-static void test_a_tombstone_does_not_remove_a_node_that_runs(void **state)
+static void test_a_tombstone_does_not_remove_a_node_that_runs(void **)
 {
-    (void)state;
     struct cluster *cluster = form(3);
     block_heartbeats(cluster, C, true);
     cluster_cut(cluster, B, C, true);
@@ -192,9 +184,8 @@ static void test_a_tombstone_does_not_remove_a_node_that_runs(void **state)
     cluster_free(cluster);
 }
 
-static void test_the_last_node_forgets_its_dead_peers_in_time(void **state)
+static void test_the_last_node_forgets_its_dead_peers_in_time(void **)
 {
-    (void)state;
     for (unsigned variant = 0; variant < 8; variant++) {
         struct cluster_config config = open_config((variant & 1) != 0 ? 3 : 2);
         const uint8_t survivor = (variant & 2) != 0 ? B : A;
@@ -223,9 +214,8 @@ static void unplug(struct cluster *cluster, uint8_t node, bool has_carrier, bool
     }
 }
 
-static void test_an_unplugged_standby_keeps_its_peers_and_its_doubts(void **state)
+static void test_an_unplugged_standby_keeps_its_peers_and_its_doubts(void **)
 {
-    (void)state;
     for (unsigned variant = 0; variant < 4; variant++) {
         const bool has_carrier = (variant & 2) != 0;
         struct cluster *cluster = form((variant & 1) != 0 ? 3 : 2);
@@ -245,9 +235,8 @@ static void test_an_unplugged_standby_keeps_its_peers_and_its_doubts(void **stat
 
 /* B has forgotten A, and yields as soon as it hears A. A must hear that, or it would not announce
  * the VIP. Which datagrams cross depends on the moment of the repair. */
-static void test_the_clients_return_at_once_to_a_holder_that_was_cut_off(void **state)
+static void test_the_clients_return_at_once_to_a_holder_that_was_cut_off(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed < 40; seed += 2) {
         struct cluster_config config = open_config(2);
         config.seed = seed;
@@ -265,9 +254,8 @@ static void test_the_clients_return_at_once_to_a_holder_that_was_cut_off(void **
 }
 
 /* The holder has rightly forgotten the standby, but the standby still waits for its heartbeats. */
-static void test_a_standby_that_was_frozen_does_not_take_the_vip(void **state)
+static void test_a_standby_that_was_frozen_does_not_take_the_vip(void **)
 {
-    (void)state;
     for (unsigned is_blocked = 0; is_blocked <= 1; is_blocked++) {
         struct cluster *cluster = form(2);
         cluster_suspend(cluster, B, WEEKEND_NS);
@@ -282,9 +270,8 @@ static void test_a_standby_that_was_frozen_does_not_take_the_vip(void **state)
     }
 }
 
-static void test_a_duplicate_gets_the_name_of_a_dead_node(void **state)
+static void test_a_duplicate_gets_the_name_of_a_dead_node(void **)
 {
-    (void)state;
     struct cluster *cluster = form(3);
     const uint8_t duplicate = cluster_copy_elsewhere(cluster, C, true);
     cluster_run(cluster, FORGET_NS);
@@ -308,9 +295,8 @@ static unsigned count_link_tests(struct cluster *cluster, unsigned seconds)
     return count;
 }
 
-static void test_the_link_is_tested_rarely_for_a_node_that_stays_off(void **state)
+static void test_the_link_is_tested_rarely_for_a_node_that_stays_off(void **)
 {
-    (void)state;
     struct cluster_config config = open_config(3);
     config.forget_after_ns = 86400 * NS_PER_S;
     struct cluster *cluster = form_with(&config);

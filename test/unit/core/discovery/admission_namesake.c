@@ -107,9 +107,8 @@ static void be_refused_by(const char *name, uint8_t host)
     assert_true(discovery.barred);
 }
 
-static void a_host_that_has_moved_calls_its_old_address_and_gets_in(void **state)
+static void a_host_that_has_moved_calls_its_old_address_and_gets_in(void **)
 {
-    (void)state;
     be_refused_by("b", 2);
     assert_int_equal(actions.sends[0].addresses[0].bytes[3], 9);
     assert_false(discovery.yields);
@@ -117,9 +116,8 @@ static void a_host_that_has_moved_calls_its_old_address_and_gets_in(void **state
     assert_false(discovery.barred);
 }
 
-static void a_host_that_met_its_namesake_stays_out_while_that_is_down(void **state)
+static void a_host_that_met_its_namesake_stays_out_while_that_is_down(void **)
 {
-    (void)state;
     be_refused_by("a", 9);
     assert_true(discovery.yields);
     pass(NS_PER_M);
@@ -188,9 +186,8 @@ static void a_host_that_has_yielded_is_not_admitted_and_wins_no_name(void **stat
     assert_int_equal(actions.send_count, 0); /* two of them would never stop replying */
 }
 
-static void a_refusal_by_a_host_that_should_lose_makes_no_node_yield(void **state)
+static void a_refusal_by_a_host_that_should_lose_makes_no_node_yield(void **)
 {
-    (void)state;
     for (unsigned i = 0; i < 3; i++) {
         struct beacon beacon = reply_of("a", 9, REFUSAL_NAME);
         beacon.flags = 0;
@@ -200,9 +197,8 @@ static void a_refusal_by_a_host_that_should_lose_makes_no_node_yield(void **stat
     assert_false(discovery.yields);
 }
 
-static void another_name_ends_the_refusal_and_outdates_those_under_way(void **state)
+static void another_name_ends_the_refusal_and_outdates_those_under_way(void **)
 {
-    (void)state;
     be_refused_by("a", 9);
     const struct beacon late = reply_of("b", 2, REFUSAL_NAME);
     config.self = contact_of("a-000001", 1);

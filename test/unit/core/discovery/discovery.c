@@ -92,9 +92,8 @@ static unsigned count_members(void)
     return discovery_members(&discovery, members);
 }
 
-static void a_call_is_answered_and_only_a_proof_admits(void **state)
+static void a_call_is_answered_and_only_a_proof_admits(void **)
 {
-    (void)state;
     receive(call_of("b", 2));
     assert_int_equal(actions.send_count, 1);
     assert_true(actions.sends[0].wants_reply && actions.sends[0].reply_nonce == 7);
@@ -122,11 +121,10 @@ static void a_replay_is_not_answered_and_revives_nobody(void **state)
     assert_int_equal(count_members(), 0);
 }
 
-static void a_flood_of_calls_gets_few_replies_and_keeps_nobody_out(void **state)
+static void a_flood_of_calls_gets_few_replies_and_keeps_nobody_out(void **)
 {
     struct beacon call = call_of("b", 2);
     unsigned replies = 0;
-    (void)state;
     for (unsigned i = 0; i < 10000; i++) {
         call.incarnation = 1000 + i;
         now.ns += NS_PER_S / 10000;
@@ -153,9 +151,8 @@ static void a_closed_node_names_an_unlisted_one_and_admits_nobody(void **state)
     assert_int_equal(discovery.refused[0].why, REFUSAL_NONE);
 }
 
-static void a_node_waits_for_replies_and_for_the_reload(void **state)
+static void a_node_waits_for_replies_and_for_the_reload(void **)
 {
-    (void)state;
     assert_true(actions.has_event && actions.event.discovery.waits);
     receive(proof_of("b", 2));
     pass(NS_PER_S);
@@ -165,11 +162,10 @@ static void a_node_waits_for_replies_and_for_the_reload(void **state)
     assert_true(actions.has_event && !actions.event.discovery.waits);
 }
 
-static void a_node_that_is_gone_from_the_swarm_is_forgotten(void **state)
+static void a_node_that_is_gone_from_the_swarm_is_forgotten(void **)
 {
     static const uint64_t keys[] = {4, 8};
     struct beacon proof = proof_of("b", 2);
-    (void)state;
     proof.sender.swarm_key = 8;
     receive(proof);
     receive(proof_of("outside", 3));
@@ -183,9 +179,8 @@ static void a_node_that_is_gone_from_the_swarm_is_forgotten(void **state)
 }
 
 /* Docker kills its task a moment later, and the managers need the key to forget the node. */
-static void a_node_that_leaves_its_swarm_keeps_its_key(void **state)
+static void a_node_that_leaves_its_swarm_keeps_its_key(void **)
 {
-    (void)state;
     step((struct discovery_event){.type = DISCOVERY_SWARM, .swarm.own = 4});
     step((struct discovery_event){.type = DISCOVERY_SWARM, .swarm.own = 0});
     assert_int_equal(discovery.self.swarm_key, 4);
@@ -203,7 +198,7 @@ static void make_keyring(const uint8_t (*keys)[KEY_BYTES], uint8_t count, struct
     assert_int_equal(keyring_init(ret, &config), 0);
 }
 
-static void the_largest_beacon_fits_and_opens_with_an_accepted_key_only(void **state)
+static void the_largest_beacon_fits_and_opens_with_an_accepted_key_only(void **)
 {
     static const uint8_t keys[][KEY_BYTES] = {{1}, {2}};
     static struct keyring sender, rotating, other;
@@ -215,7 +210,6 @@ static void the_largest_beacon_fits_and_opens_with_an_accepted_key_only(void **s
                             .flags = UINT8_MAX,
                             .name_user = {16, {0xfd}}};
     struct datagram datagram;
-    (void)state;
     beacon.sender = (struct contact){
         UINT64_MAX, 0, "", 255, 4, {{16, {0xfd}}, {16, {0xfd}}, {16, {0xfd}}, {16, {0xfd}}}};
     memset(beacon.sender.name, 'n', CONTACT_NAME_MAX);

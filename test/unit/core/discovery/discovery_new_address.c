@@ -31,10 +31,9 @@ static struct cluster *form(uint8_t node_count)
 }
 
 /* Each reply takes several beacons here, and the simulated network reorders them. */
-static void all_members_of_a_large_cluster_learn_it_at_once(void **state)
+static void all_members_of_a_large_cluster_learn_it_at_once(void **)
 {
     struct cluster *cluster = form(NODES_MAX);
-    (void)state;
     cluster_move(cluster, MOVER);
     cluster_run(cluster, 2 * NS_PER_S);
     for (uint8_t node = 0; node < NODES_MAX; node++) {
@@ -44,11 +43,10 @@ static void all_members_of_a_large_cluster_learn_it_at_once(void **state)
 }
 
 /* Relays keep the two alive for each other, so the end of the cut changes no member list. */
-static void a_member_that_missed_it_learns_it_in_the_first_round_after_a_cut(void **state)
+static void a_member_that_missed_it_learns_it_in_the_first_round_after_a_cut(void **)
 {
     const uint8_t late = 3;
     struct cluster *cluster = form(MOVER + 1);
-    (void)state;
     cluster_cut(cluster, late, MOVER, true);
     cluster_cut(cluster, MOVER, late, true);
     cluster_move(cluster, MOVER);

@@ -60,17 +60,15 @@ static void begin(uint8_t peer_count)
     pass(0);
 }
 
-static int set_up(void **unused)
+static int set_up(void **)
 {
-    (void)unused;
     core = new_core();
     begin(0);
     return 0;
 }
 
-static int tear_down(void **unused)
+static int tear_down(void **)
 {
-    (void)unused;
     free(core);
     return 0;
 }
@@ -151,10 +149,9 @@ static void give_seeds(const uint8_t *hosts, uint8_t count, uint8_t unresolved)
     pass(0);
 }
 
-static void an_overheard_beacon_gets_a_call_and_admits_nobody(void **unused)
+static void an_overheard_beacon_gets_a_call_and_admits_nobody(void **)
 {
     const struct beacon proof = reply_of(HOST_NEW, &(struct discovery_send){0});
-    (void)unused;
     assert_int_equal(overhear(proof), 1);
     assert_true(expected_call_to(HOST_NEW)->wants_reply);
     assert_int_equal(expected_call_to(HOST_NEW)->reply_nonce, 0);
@@ -164,10 +161,9 @@ static void an_overheard_beacon_gets_a_call_and_admits_nobody(void **unused)
     assert_int_equal(discovery.peer_count, 1);
 }
 
-static void what_the_socket_got_or_a_live_peer_sent_gets_no_call(void **unused)
+static void what_the_socket_got_or_a_live_peer_sent_gets_no_call(void **)
 {
     struct beacon beacon = beacon_of(HOST_NEW);
-    (void)unused;
     bring_to_life(1);
     begin(1);
     receive(beacon);
@@ -183,9 +179,8 @@ static void what_the_socket_got_or_a_live_peer_sent_gets_no_call(void **unused)
 }
 
 /* A routed VIP has no link on which the member could reply [SPEC J22]. */
-static void an_overheard_member_is_not_forgotten(void **unused)
+static void an_overheard_member_is_not_forgotten(void **)
 {
-    (void)unused;
     begin(1);
     for (unsigned i = 0; i < 100; i++) {
         pass(NS_PER_M);
@@ -199,13 +194,12 @@ static void an_overheard_member_is_not_forgotten(void **unused)
     assert_int_equal(discovery.peer_count, 0);
 }
 
-static void overheard_floods_and_replays_get_few_calls(void **unused)
+static void overheard_floods_and_replays_get_few_calls(void **)
 {
     const struct beacon recorded = beacon_of(HOST_SEED);
     unsigned of_one = 0;
     unsigned of_replays = 0;
     unsigned of_many = 0;
-    (void)unused;
     for (unsigned i = 0; i < 1000; i++, now.ns += NS_PER_MS) {
         of_one += overhear(beacon_of(HOST_NEW));
         of_replays += overhear(recorded);
@@ -220,9 +214,8 @@ static void overheard_floods_and_replays_get_few_calls(void **unused)
     assert_in_range(of_many, NODES_MAX, 4 * NODES_MAX);
 }
 
-static void a_vip_that_another_host_answers_for_is_called_on_its_link(void **unused)
+static void a_vip_that_another_host_answers_for_is_called_on_its_link(void **)
 {
-    (void)unused;
     pass(NS_PER_S);
     assert_null(call_to(HOST_VIP));
     core->arbiters[0].state = VIP_FAULT;
@@ -232,10 +225,9 @@ static void a_vip_that_another_host_answers_for_is_called_on_its_link(void **unu
     assert_true(expected_call_to(HOST_VIP)->stays_on_link);
 }
 
-static void a_holder_calls_the_members_that_left_in_turn(void **unused)
+static void a_holder_calls_the_members_that_left_in_turn(void **)
 {
     uint64_t called = 0;
-    (void)unused;
     hold(core);
     bring_to_life(1);
     for (uint8_t node = 2; node <= 9; node++) {
@@ -256,9 +248,8 @@ static void a_holder_calls_the_members_that_left_in_turn(void **unused)
     assert_int_equal(called, BIT(10) - BIT(2));
 }
 
-static void a_seed_at_any_address_of_a_node_counts_as_answered(void **unused)
+static void a_seed_at_any_address_of_a_node_counts_as_answered(void **)
 {
-    (void)unused;
     give_seeds((const uint8_t[]){HOST_SEED}, 1, 0);
     const struct discovery_send call = *expected_call_to(HOST_SEED);
     assert_true(call.wants_reply);
@@ -279,9 +270,8 @@ static void a_seed_at_any_address_of_a_node_counts_as_answered(void **unused)
     assert_int_equal(discovery.join.silent_since.ns, now.ns);
 }
 
-static void a_seed_that_is_this_host_is_neither_silent_nor_an_answer(void **unused)
+static void a_seed_that_is_this_host_is_neither_silent_nor_an_answer(void **)
 {
-    (void)unused;
     give_seeds((const uint8_t[]){0}, 1, 0);
     assert_false(discovery.join.is_silent);
     give_seeds((const uint8_t[]){0, HOST_SEED}, 2, 0);
@@ -292,18 +282,16 @@ static void a_seed_that_is_this_host_is_neither_silent_nor_an_answer(void **unus
     assert_true(discovery.join.is_silent); /* a name that does not resolve */
 }
 
-static void a_stored_member_has_answered_before(void **unused)
+static void a_stored_member_has_answered_before(void **)
 {
-    (void)unused;
     begin(1);
     give_seeds((const uint8_t[]){1}, 1, 0);
     assert_false(discovery.join.is_silent);
 }
 
-static void a_standby_tells_only_a_few_peers_of_a_join(void **unused)
+static void a_standby_tells_only_a_few_peers_of_a_join(void **)
 {
     struct record holder = record_of(1, 1, VIP_HOLDING);
-    (void)unused;
     holder.vips[0].priority = 250;
     hear(core, 1, &holder);
     for (uint8_t node = 2; node < NODES; node++) {
@@ -320,9 +308,8 @@ static void a_standby_tells_only_a_few_peers_of_a_join(void **unused)
     assert_int_equal(calls.send_count, 1 + 4);
 }
 
-static void joins_after_a_reload_are_collected_for_the_next(void **unused)
+static void joins_after_a_reload_are_collected_for_the_next(void **)
 {
-    (void)unused;
     begin(40);
     admit(HOST_NEW);
     assert_true(calls.wants_members);
@@ -339,9 +326,8 @@ static void joins_after_a_reload_are_collected_for_the_next(void **unused)
     assert_int_equal(mono_elapsed(now, applied), 41 * (24 * NS_PER_MS));
 }
 
-static void a_new_node_waits_until_the_peer_that_it_met_is_alive(void **unused)
+static void a_new_node_waits_until_the_peer_that_it_met_is_alive(void **)
 {
-    (void)unused;
     admit(1);
     config.peers[config.peer_count++] = contact_of(1);
     feed((struct discovery_event){.type = DISCOVERY_CONFIGURE, .config = &config});
@@ -360,10 +346,9 @@ static void add_member(void)
     core_reconfigure(core, &more, &(struct core_reload){.nodes = BIT(NODES), .is_automatic = true});
 }
 
-static void a_hello_asks_a_crowd_of_new_members_in_turn(void **unused)
+static void a_hello_asks_a_crowd_of_new_members_in_turn(void **)
 {
     uint64_t asked_again = 0;
-    (void)unused;
     add_member();
     tick(core, 0);
     assert_int_equal(__builtin_popcountll(actions.send), NODES);
@@ -379,10 +364,9 @@ static void a_hello_asks_a_crowd_of_new_members_in_turn(void **unused)
     assert_int_equal(__builtin_popcountll(asked_again), NODES);
 }
 
-static void a_join_does_not_put_off_a_failover(void **unused)
+static void a_join_does_not_put_off_a_failover(void **)
 {
     struct record holder = record_of(1, 1, VIP_HOLDING);
-    (void)unused;
     holder.vips[0].priority = 250;
     hear(core, 1, &holder);
     add_member();
@@ -395,9 +379,8 @@ static void a_join_does_not_put_off_a_failover(void **unused)
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
 }
 
-static void a_join_while_a_vip_is_vacant_is_heard_before_a_claim(void **unused)
+static void a_join_while_a_vip_is_vacant_is_heard_before_a_claim(void **)
 {
-    (void)unused;
     add_member();
     tick(core, 1000);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 0);

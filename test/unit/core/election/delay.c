@@ -24,9 +24,8 @@ static uint64_t pause_tolerance_ns;
 static bool is_unchecked;
 
 /* The first check has a weight, and applies to the first VIP. */
-static void configure(void *arg, uint8_t self, struct core_config *ret)
+static void configure(void *, uint8_t self, struct core_config *ret)
 {
-    (void)arg;
     ret->check_count = 1;
     ret->first_result_ns = NS_PER_M;
     ret->checks[0] = (struct core_check){.rise = 1, .fall = 1, .weight = -10, .vips = 1, .id = 7};
@@ -56,9 +55,8 @@ static void configure_promoter(void *arg, uint8_t self, struct core_config *ret)
     ret->may_promote = self == B;
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     config = ranked(1);
     config.node_count = 2;
     config.configure = configure;
@@ -69,9 +67,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     cluster_free(cluster);
     return 0;
 }
@@ -141,9 +138,8 @@ static struct finding verdict_on(uint8_t node)
     return cluster_verdict(cluster, node, 0);
 }
 
-static void test_a_booted_node_claims_no_vacant_vip(void **state)
+static void test_a_booted_node_claims_no_vacant_vip(void **)
 {
-    (void)state;
     start_preferred_last(true);
     cluster_stop(cluster, B);
     run(1);
@@ -151,9 +147,8 @@ static void test_a_booted_node_claims_no_vacant_vip(void **state)
     assert_holds_only_after(STARTUP_S - 3);
 }
 
-static void test_a_booted_node_is_no_standby_and_every_node_knows_why(void **state)
+static void test_a_booted_node_is_no_standby_and_every_node_knows_why(void **)
 {
-    (void)state;
     start_preferred_last(true);
     for (unsigned left = STARTUP_S - 2; left > 5; left -= 5) {
         assert_published(DELAY_BOOTED, left);
@@ -168,9 +163,8 @@ static void test_a_booted_node_is_no_standby_and_every_node_knows_why(void **sta
     assert_int_equal(verdict_on(B).value, VERDICT_SERVED);
 }
 
-static void test_a_booted_node_votes(void **state)
+static void test_a_booted_node_votes(void **)
 {
-    (void)state;
     config.node_count = 3;
     config.mode = VIP_QUORUM;
     start_preferred_last(true);
@@ -180,9 +174,8 @@ static void test_a_booted_node_votes(void **state)
     assert_true(holds(C));
 }
 
-static void test_a_restart_continues_the_wait(void **state)
+static void test_a_restart_continues_the_wait(void **)
 {
-    (void)state;
     start_preferred_last(true);
     cluster_stop(cluster, B);
     cluster_stop(cluster, A);
@@ -191,9 +184,8 @@ static void test_a_restart_continues_the_wait(void **state)
     assert_holds_only_after(STARTUP_S - 10);
 }
 
-static void test_a_take_ends_the_wait(void **state)
+static void test_a_take_ends_the_wait(void **)
 {
-    (void)state;
     start_preferred_last(true);
     assert_int_equal(cluster_take_obstacle(cluster, A, 0), REASON_NONE);
     cluster_take(cluster, A, 1, false);
@@ -203,9 +195,8 @@ static void test_a_take_ends_the_wait(void **state)
     assert_true(holds(A));
 }
 
-static void test_only_a_drain_of_all_other_candidates_ends_the_wait(void **state)
+static void test_only_a_drain_of_all_other_candidates_ends_the_wait(void **)
 {
-    (void)state;
     config.node_count = 3;
     start_preferred_last(true);
     cluster_drain_vips(cluster, B, 1);
@@ -219,9 +210,8 @@ static void test_only_a_drain_of_all_other_candidates_ends_the_wait(void **state
     assert_true(holds(A));
 }
 
-static void test_a_silent_holder_beside_a_drained_node_does_not_end_the_wait(void **state)
+static void test_a_silent_holder_beside_a_drained_node_does_not_end_the_wait(void **)
 {
-    (void)state;
     config.node_count = 3;
     config.fail_open = false;
     start_preferred_last(true);
@@ -230,9 +220,8 @@ static void test_a_silent_holder_beside_a_drained_node_does_not_end_the_wait(voi
     assert_holds_only_after(STARTUP_S - 2);
 }
 
-static void test_a_node_that_is_alone_after_the_wait_listens_once_more(void **state)
+static void test_a_node_that_is_alone_after_the_wait_listens_once_more(void **)
 {
-    (void)state;
     pause_tolerance_ns = SECONDS(3);
     start_preferred_last(true);
     cluster_crash(cluster, B);
@@ -241,18 +230,16 @@ static void test_a_node_that_is_alone_after_the_wait_listens_once_more(void **st
     assert_holds_only_after(STARTUP_S - 12 + 4);
 }
 
-static void test_it_does_not_listen_for_a_peer_that_has_shut_down(void **state)
+static void test_it_does_not_listen_for_a_peer_that_has_shut_down(void **)
 {
-    (void)state;
     pause_tolerance_ns = SECONDS(3);
     start_preferred_last(true);
     cluster_stop(cluster, B);
     assert_holds_only_after(STARTUP_S - 2);
 }
 
-static void test_after_another_start_only_preemption_waits(void **state)
+static void test_after_another_start_only_preemption_waits(void **)
 {
-    (void)state;
     start_preferred_last(false);
     assert_published(DELAY_STARTED, STARTUP_S - 2);
     assert_int_equal(verdict_on(B).value, VERDICT_SERVED);
@@ -261,9 +248,8 @@ static void test_after_another_start_only_preemption_waits(void **state)
     assert_true(holds(A));
 }
 
-static void test_preempt_delay_follows_startup_delay(void **state)
+static void test_preempt_delay_follows_startup_delay(void **)
 {
-    (void)state;
     config.preempt_delay_ns = SECONDS(10);
     start_preferred_last(true);
     run(STARTUP_S);
@@ -271,9 +257,8 @@ static void test_preempt_delay_follows_startup_delay(void **state)
     assert_holds_only_after(8);
 }
 
-static void test_a_reload_shortens_the_wait_but_does_not_lengthen_it(void **state)
+static void test_a_reload_shortens_the_wait_but_does_not_lengthen_it(void **)
 {
-    (void)state;
     start_preferred_last(true);
     startup_delay_ns = SECONDS(10);
     cluster_reload(cluster, A);
@@ -284,17 +269,15 @@ static void test_a_reload_shortens_the_wait_but_does_not_lengthen_it(void **stat
     assert_holds_only_after(7);
 }
 
-static void test_a_node_that_would_not_preempt_publishes_no_delay(void **state)
+static void test_a_node_that_would_not_preempt_publishes_no_delay(void **)
 {
-    (void)state;
     config.priority[A] = 1;
     start_preferred_last(false);
     assert_int_equal(published_delay().kind, DELAY_NONE);
 }
 
-static void test_no_node_preempts_beside_a_promoter_but_it_fails_over(void **state)
+static void test_no_node_preempts_beside_a_promoter_but_it_fails_over(void **)
 {
-    (void)state;
     config.configure = configure_promoter;
     start_preferred_last(false);
     run(2 * UNCHECKED_S);
@@ -306,9 +289,8 @@ static void test_no_node_preempts_beside_a_promoter_but_it_fails_over(void **sta
     assert_true(holds(A));
 }
 
-static void test_the_delay_never_is_no_wait(void **state)
+static void test_the_delay_never_is_no_wait(void **)
 {
-    (void)state;
     config.preempt_delay_ns = DELAY_NEVER_NS;
     start_preferred_last(false);
     assert_int_equal(published_delay().kind, DELAY_NONE);
@@ -321,18 +303,16 @@ static void start_unchecked(bool is_boot)
     start_preferred_last(is_boot);
 }
 
-static void test_an_unchecked_vip_is_not_preempted_for_a_minute_after_a_boot(void **state)
+static void test_an_unchecked_vip_is_not_preempted_for_a_minute_after_a_boot(void **)
 {
-    (void)state;
     start_unchecked(true);
     assert_published(DELAY_UNCHECKED, UNCHECKED_S - 2);
     assert_int_equal(verdict_on(B).value, VERDICT_SERVED);
     assert_holds_only_after(UNCHECKED_S - 2);
 }
 
-static void test_an_unchecked_vip_returns_at_once_after_a_restart(void **state)
+static void test_an_unchecked_vip_returns_at_once_after_a_restart(void **)
 {
-    (void)state;
     start_unchecked(false);
     assert_true(holds(A));
 }
@@ -374,9 +354,8 @@ static void cut_power(unsigned startup_delay_s)
     run(1);
 }
 
-static void test_after_a_power_cut_the_preferred_node_does_not_wait_a_minute(void **state)
+static void test_after_a_power_cut_the_preferred_node_does_not_wait_a_minute(void **)
 {
-    (void)state;
     config.node_count = 3;
     cut_power(0);
     boot(C, 10);
@@ -389,18 +368,16 @@ static void test_after_a_power_cut_the_preferred_node_does_not_wait_a_minute(voi
     assert_int_equal(published_delay().kind, DELAY_NONE);
 }
 
-static void test_the_minute_applies_beside_a_holder_that_booted_long_ago(void **state)
+static void test_the_minute_applies_beside_a_holder_that_booted_long_ago(void **)
 {
-    (void)state;
     cut_power(0);
     boot(B, UNCHECKED_S + 1);
     boot(A, 0);
     assert_holds_only_after(UNCHECKED_S);
 }
 
-static void test_the_minute_applies_in_a_quick_rolling_reboot(void **state)
+static void test_the_minute_applies_in_a_quick_rolling_reboot(void **)
 {
-    (void)state;
     cut_power(0);
     start_node(A);
     run(5);
@@ -411,9 +388,8 @@ static void test_the_minute_applies_in_a_quick_rolling_reboot(void **state)
     assert_holds_only_after(UNCHECKED_S);
 }
 
-static void test_after_a_power_cut_the_first_node_waits_for_a_preferred_one(void **state)
+static void test_after_a_power_cut_the_first_node_waits_for_a_preferred_one(void **)
 {
-    (void)state;
     config.preempt_delay_ns = DELAY_NEVER_NS;
     cut_power(STARTUP_S);
     boot(B, 2);
@@ -421,9 +397,8 @@ static void test_after_a_power_cut_the_first_node_waits_for_a_preferred_one(void
     assert_holds_only_after(STARTUP_S);
 }
 
-static void test_it_waits_for_that_node_only_briefly(void **state)
+static void test_it_waits_for_that_node_only_briefly(void **)
 {
-    (void)state;
     cut_power(STARTUP_S);
     boot(B, 10);
     boot(A, STARTUP_S - 10 + 3);
@@ -432,9 +407,8 @@ static void test_it_waits_for_that_node_only_briefly(void **state)
     assert_true(holds(B));
 }
 
-static void test_the_preferred_node_waits_for_no_other(void **state)
+static void test_the_preferred_node_waits_for_no_other(void **)
 {
-    (void)state;
     cut_power(STARTUP_S);
     boot(A, 2);
     boot(B, 0);
@@ -459,9 +433,8 @@ static void start_with_two_checks(void)
     start_preferred_last(false);
 }
 
-static void test_another_vips_failed_check_does_not_let_a_crash_loop_through(void **state)
+static void test_another_vips_failed_check_does_not_let_a_crash_loop_through(void **)
 {
-    (void)state;
     start_with_two_checks();
     report(B, 1, false);
     hiccup(20);
@@ -470,9 +443,8 @@ static void test_another_vips_failed_check_does_not_let_a_crash_loop_through(voi
     assert_holds_only_after(4);
 }
 
-static void test_another_vips_newer_failure_does_not_hold_back_a_failover(void **state)
+static void test_another_vips_newer_failure_does_not_hold_back_a_failover(void **)
 {
-    (void)state;
     start_with_two_checks();
     hiccup(10);
     report(B, 0, false);

@@ -21,9 +21,8 @@ static uint64_t changed;          /* nodes whose file has other addresses */
 static uint64_t earlier;          /* nodes that do not know the rule */
 static uint8_t priorities[NODES]; /* 0: as in begin() */
 
-static void configure(void *arg, uint8_t self, struct core_config *config)
+static void configure(void *, uint8_t self, struct core_config *config)
 {
-    (void)arg;
     config->is_open = (earlier & BIT(self)) == 0;
     config->vips[0].group = config->vips[1].group = 7;
     config->vips[1].addresses += (changed & BIT(self)) != 0 ? 1 : 0;
@@ -79,9 +78,8 @@ static void end(void)
     cluster_free(cluster);
 }
 
-static void a_copy_takes_nothing_at_once_or_at_a_failover(void **state)
+static void a_copy_takes_nothing_at_once_or_at_a_failover(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, BIT(0));
         earlier = seed % 2 == 0 ? BIT(1) | BIT(3) : 0;
@@ -104,9 +102,8 @@ static void a_copy_takes_nothing_at_once_or_at_a_failover(void **state)
     }
 }
 
-static void more_copies_than_nodes_take_nothing(void **state)
+static void more_copies_than_nodes_take_nothing(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, BIT(0) | BIT(1) | BIT(2));
         priorities[3] = 250; /* as the best of the copies */
@@ -120,9 +117,8 @@ static void more_copies_than_nodes_take_nothing(void **state)
     }
 }
 
-static void a_copy_gives_way_when_the_only_other_node_returns(void **state)
+static void a_copy_gives_way_when_the_only_other_node_returns(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, BIT(0));
         start(BIT(1));
@@ -137,9 +133,8 @@ static void a_copy_gives_way_when_the_only_other_node_returns(void **state)
     }
 }
 
-static void a_copy_that_starts_first_gives_way_to_two_that_agree(void **state)
+static void a_copy_that_starts_first_gives_way_to_two_that_agree(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, BIT(0));
         start(BIT(0));
@@ -152,9 +147,8 @@ static void a_copy_that_starts_first_gives_way_to_two_that_agree(void **state)
     }
 }
 
-static void two_copies_that_start_first_give_way_to_nodes_of_higher_priority(void **state)
+static void two_copies_that_start_first_give_way_to_nodes_of_higher_priority(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, BIT(3) | BIT(4));
         start(changed);
@@ -171,9 +165,8 @@ static void two_copies_that_start_first_give_way_to_nodes_of_higher_priority(voi
     }
 }
 
-static void a_failed_check_moves_the_vip_during_a_rollout(void **state)
+static void a_failed_check_moves_the_vip_during_a_rollout(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, 0);
         start(BIT(0) | BIT(1));
@@ -189,11 +182,10 @@ static void a_failed_check_moves_the_vip_during_a_rollout(void **state)
     }
 }
 
-static void a_rollout_by_reload_moves_nothing_in_any_order(void **state)
+static void a_rollout_by_reload_moves_nothing_in_any_order(void **)
 {
     static const uint8_t orders[][3] = {{0, 1, 2}, {0, 2, 1}, {1, 0, 2},
                                         {1, 2, 0}, {2, 0, 1}, {2, 1, 0}};
-    (void)state;
     for (unsigned i = 0; i < sizeof orders / sizeof orders[0]; i++) {
         begin(i + 1, 0);
         start(BIT(0) | BIT(1) | BIT(2));
@@ -210,9 +202,8 @@ static void a_rollout_by_reload_moves_nothing_in_any_order(void **state)
     }
 }
 
-static void a_rollout_by_drain_and_restart_ends_on_the_preferred_node(void **state)
+static void a_rollout_by_drain_and_restart_ends_on_the_preferred_node(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, 0);
         start(BIT(0) | BIT(1));
@@ -234,10 +225,9 @@ static void a_rollout_by_drain_and_restart_ends_on_the_preferred_node(void **sta
 }
 
 /* Whatever each node has seen of the others, the VIP comes to rest on one of them. */
-static void any_mixture_of_addresses_and_releases_has_one_holder(void **state)
+static void any_mixture_of_addresses_and_releases_has_one_holder(void **)
 {
     uint64_t random = 1;
-    (void)state;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         begin(seed, 0);
         start(BIT(2));

@@ -110,9 +110,8 @@ static void be(struct core *core, const struct drawn *own)
     core->draft.vips[VIP].vip = vip;
 }
 
-static void test_any_order_of_records_gives_the_same_winner_on_every_node(void **unused)
+static void test_any_order_of_records_gives_the_same_winner_on_every_node(void **)
 {
-    (void)unused;
     for (uint64_t seed = 1; seed <= 3000; seed++) {
         random_state = seed;
         struct drawn records[NODES];
@@ -148,9 +147,8 @@ static void test_any_order_of_records_gives_the_same_winner_on_every_node(void *
     }
 }
 
-static void test_the_order_is_total(void **unused)
+static void test_the_order_is_total(void **)
 {
-    (void)unused;
     struct core_config config = config_of(0);
     for (uint64_t seed = 1; seed <= 2000; seed++) {
         random_state = seed;
@@ -223,9 +221,8 @@ static const struct duel duels[] = {
      RECORD_HEALTHY, ENTRY(YES, STANDBY, 100), false, 1},
 };
 
-static void test_each_criterion_decides(void **unused)
+static void test_each_criterion_decides(void **)
 {
-    (void)unused;
     for (size_t i = 0; i < sizeof duels / sizeof duels[0]; i++) {
         const struct duel *duel = &duels[i];
         struct core_config config = config_of(0);
@@ -240,9 +237,8 @@ static void test_each_criterion_decides(void **unused)
     }
 }
 
-static void test_without_fail_open_an_unhealthy_node_is_not_ready(void **unused)
+static void test_without_fail_open_an_unhealthy_node_is_not_ready(void **)
 {
-    (void)unused;
     struct core_config config = config_of(0);
     config.fail_open = false;
     config.check_count = 1;
@@ -259,9 +255,8 @@ static void test_without_fail_open_an_unhealthy_node_is_not_ready(void **unused)
     assert_int_equal(core->draft.vips[VIP].ready, VIP_READY_YES);
 }
 
-static void test_a_node_of_another_mode_or_without_the_vip_is_no_candidate(void **unused)
+static void test_a_node_of_another_mode_or_without_the_vip_is_no_candidate(void **)
 {
-    (void)unused;
     struct core_config config = config_of(0);
     struct core *core = new_core(&config);
     struct record_vip entry = ready_at(200);
@@ -272,9 +267,8 @@ static void test_a_node_of_another_mode_or_without_the_vip_is_no_candidate(void 
     assert_int_equal(election_best(core, VIP, 0), 0);
 }
 
-static void test_equal_priorities_spread_and_a_death_moves_only_its_own(void **unused)
+static void test_equal_priorities_spread_and_a_death_moves_only_its_own(void **)
 {
-    (void)unused;
     unsigned held[NODES] = {0};
     for (uint32_t vip_id = 1; vip_id <= 900; vip_id++) {
         struct core_config config = config_of(0);

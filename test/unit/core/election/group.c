@@ -62,10 +62,9 @@ static uint8_t home_of(const struct cluster *cluster)
     return (uint8_t)__builtin_ctzll(holders);
 }
 
-static void test_a_group_moves_as_one_when_one_interface_of_its_node_is_down(void **state)
+static void test_a_group_moves_as_one_when_one_interface_of_its_node_is_down(void **)
 {
     uint64_t without = 0;
-    (void)state;
     for (unsigned i = 0; i < 2 * VIPS * 2; i++) {
         uint8_t vip = (uint8_t)(i % VIPS);
         struct cluster *cluster = start(modes[i / VIPS % 2], i >= 2 * VIPS, i + 1, &without);
@@ -84,10 +83,9 @@ static void test_a_group_moves_as_one_when_one_interface_of_its_node_is_down(voi
     }
 }
 
-static void test_a_group_is_taken_over_as_one(void **state)
+static void test_a_group_is_taken_over_as_one(void **)
 {
     uint64_t without = 0;
-    (void)state;
     for (unsigned i = 0; i < 8; i++) {
         struct cluster *cluster = start(modes[i % 2], i % 4 >= 2, i + 1, &without);
         uint8_t home = home_of(cluster);
@@ -107,10 +105,9 @@ static void test_a_group_is_taken_over_as_one(void **state)
 }
 
 /* Where nobody can hold all of them, one node holds what it can, and no two share them. */
-static void test_the_last_node_keeps_what_it_can_hold(void **state)
+static void test_the_last_node_keeps_what_it_can_hold(void **)
 {
     uint64_t without = 0;
-    (void)state;
     for (uint8_t vip = 0; vip < VIPS; vip++) {
         struct cluster *cluster = start(VIP_AVAILABLE, vip == 1, vip + 1U, &without);
         for (uint8_t node = 0; node < NODES; node++) {
@@ -126,9 +123,8 @@ static void test_the_last_node_keeps_what_it_can_hold(void **state)
 }
 
 /* A reload on the way from node to node, or a neighbouring release [SPEC D9]. */
-static void test_nodes_whose_files_differ_in_the_group_do_not_fight(void **state)
+static void test_nodes_whose_files_differ_in_the_group_do_not_fight(void **)
 {
-    (void)state;
     for (uint64_t without = 1; without < (1U << NODES); without++) {
         struct cluster *cluster = start(modes[without % 2], without % 4 >= 2, without, &without);
         uint64_t before = cluster_takeovers(cluster);
@@ -151,9 +147,8 @@ static void reload_with(struct cluster *cluster, uint8_t node, uint8_t second_vi
 }
 
 /* The node is fit for the group once the old VIP is retired, but the new one needs a hello. */
-static void test_a_reload_that_replaces_a_vip_leaves_the_other_served(void **state)
+static void test_a_reload_that_replaces_a_vip_leaves_the_other_served(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 8; seed++) {
         uint64_t without = 0;
         struct cluster *cluster = start(VIP_AVAILABLE, false, seed, &without);
@@ -211,10 +206,9 @@ static void heal(struct cluster *cluster)
     }
 }
 
-static void test_a_group_is_on_one_node_after_whatever_happened(void **state)
+static void test_a_group_is_on_one_node_after_whatever_happened(void **)
 {
     uint64_t without = 0;
-    (void)state;
     for (unsigned seed = 1; seed <= SEEDS; seed++) {
         struct cluster *cluster = start(modes[seed % 2], seed % 4 >= 2, seed, &without);
         uint64_t dice = seed * UINT64_C(0x9E3779B97F4A7C15);

@@ -18,10 +18,8 @@ enum {
     NODES
 };
 
-static void configure(void *arg, uint8_t self, struct core_config *config)
+static void configure(void *, uint8_t, struct core_config *config)
 {
-    (void)arg;
-    (void)self;
     for (uint8_t vip = 0; vip < GROUPED; vip++) {
         config->vips[vip].group = 1;
     }
@@ -52,9 +50,8 @@ static struct cluster *start(void)
     return cluster;
 }
 
-static void test_a_drain_of_any_vip_of_a_group_moves_the_group(void **state)
+static void test_a_drain_of_any_vip_of_a_group_moves_the_group(void **)
 {
-    (void)state;
     struct cluster *cluster = start();
     for (uint8_t vip = 0; vip < GROUPED; vip++) {
         cluster_drain_vips(cluster, A, UINT64_C(1) << vip);
@@ -65,9 +62,8 @@ static void test_a_drain_of_any_vip_of_a_group_moves_the_group(void **state)
     cluster_free(cluster);
 }
 
-static void test_a_drain_of_another_vip_leaves_the_group(void **state)
+static void test_a_drain_of_another_vip_leaves_the_group(void **)
 {
-    (void)state;
     struct cluster *cluster = start();
     cluster_drain_vips(cluster, A, UINT64_C(1) << GROUPED);
     assert_settles(cluster, A, B);

@@ -45,9 +45,8 @@ static void expect(struct cluster *cluster, uint8_t holder, uint64_t vips, uint6
     assert_int_equal(cluster_takeovers(cluster), moves);
 }
 
-static void test_a_drained_node_holds_the_group_while_the_holder_lacks_a_link(void **state)
+static void test_a_drained_node_holds_the_group_while_the_holder_lacks_a_link(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 16; seed++) {
         const uint8_t vip = seed / 2 % 2;
         struct cluster_config config = grouped(seed);
@@ -64,9 +63,8 @@ static void test_a_drained_node_holds_the_group_while_the_holder_lacks_a_link(vo
     }
 }
 
-static void test_a_drained_node_holds_the_group_while_the_holder_is_cut_off(void **state)
+static void test_a_drained_node_holds_the_group_while_the_holder_is_cut_off(void **)
 {
-    (void)state;
     const struct cluster_config config = grouped(1);
     struct cluster *cluster = start_drained(&config);
     cluster_block_port(cluster, A, 1U << later_vip(cluster), true);
@@ -74,9 +72,8 @@ static void test_a_drained_node_holds_the_group_while_the_holder_is_cut_off(void
     cluster_free(cluster);
 }
 
-static void test_two_nodes_that_lack_a_link_both_stand_back(void **state)
+static void test_two_nodes_that_lack_a_link_both_stand_back(void **)
 {
-    (void)state;
     const struct cluster_config config = grouped(1);
     struct cluster *cluster = start_drained(&config);
     cluster_condition(cluster, B, true, false);
@@ -86,9 +83,8 @@ static void test_two_nodes_that_lack_a_link_both_stand_back(void **state)
     cluster_free(cluster);
 }
 
-static void test_the_whole_group_is_held_if_a_check_fails_on_all_nodes(void **state)
+static void test_the_whole_group_is_held_if_a_check_fails_on_all_nodes(void **)
 {
-    (void)state;
     const struct cluster_config config = grouped(1);
     struct cluster *cluster = start_drained(&config);
     cluster_condition(cluster, A, false, false);
@@ -108,9 +104,8 @@ enum handicap {
     HANDICAP_COUNT,
 };
 
-static void test_the_part_stays_if_the_standby_would_serve_no_more(void **state)
+static void test_the_part_stays_if_the_standby_would_serve_no_more(void **)
 {
-    (void)state;
     for (enum handicap handicap = 0; handicap < HANDICAP_COUNT; handicap++) {
         struct cluster_config config = grouped(1);
         config.node_count = 2;

@@ -310,15 +310,13 @@ static void run_seeds(void (*run)(struct site *site, uint64_t *random))
     }
 }
 
-static void test_the_first_round_moves_the_vip_at_most_once_per_node(void **unused)
+static void test_the_first_round_moves_the_vip_at_most_once_per_node(void **)
 {
-    (void)unused;
     run_seeds(run_outages);
 }
 
-static void test_clients_are_served_again_after_any_history(void **unused)
+static void test_clients_are_served_again_after_any_history(void **)
 {
-    (void)unused;
     run_seeds(run_history);
 }
 

@@ -7,13 +7,12 @@
 #define SLOW_START_NS (20 * NS_PER_S)
 #define CRASH_NS      (5 * NS_PER_S)
 
-static void configure(void *arg, uint8_t self, struct core_config *ret)
+static void configure(void *arg, uint8_t, struct core_config *ret)
 {
     const struct site *site = arg;
     const struct core_check check = {
         .rise = 2, .fall = FALL, .vips = 1U << site->vip, .reaction_ns = (FALL + 1) * NS_PER_S};
 
-    (void)self;
     ret->check_count = 2;
     ret->first_result_ns = NS_PER_M;
     ret->holder_only = 1U << SERVICE_CHECK;

@@ -59,9 +59,8 @@ static void expect(struct cluster *cluster, uint8_t holder, uint64_t moves, uint
 
 /* --- checks --- */
 
-static void configure_check(void *arg, uint8_t self, struct core_config *ret)
+static void configure_check(void *arg, uint8_t, struct core_config *ret)
 {
-    (void)self;
     ret->check_count = 1;
     ret->first_result_ns = MS(10000);
     ret->checks[0] = (struct core_check){
@@ -83,9 +82,8 @@ static void run_checks(struct cluster *cluster, uint8_t first, uint64_t failing,
     }
 }
 
-static void test_a_shared_backend_that_fails_and_recovers_moves_nothing(void **unused)
+static void test_a_shared_backend_that_fails_and_recovers_moves_nothing(void **)
 {
-    (void)unused;
     int16_t weights[] = {0, -90};
     for (unsigned i = 0; i < 2 * NODES * NODES; i++) {
         struct cluster *cluster = start_checked(&weights[i % 2]);
@@ -95,9 +93,8 @@ static void test_a_shared_backend_that_fails_and_recovers_moves_nothing(void **u
     }
 }
 
-static void test_a_check_that_fails_on_the_holder_alone_moves_the_vip_at_once(void **unused)
+static void test_a_check_that_fails_on_the_holder_alone_moves_the_vip_at_once(void **)
 {
-    (void)unused;
     int16_t weight = 0;
     struct cluster *cluster = start_checked(&weight);
     run_checks(cluster, A, 1U << A, 2);
@@ -106,9 +103,8 @@ static void test_a_check_that_fails_on_the_holder_alone_moves_the_vip_at_once(vo
     expect(cluster, B, 1, MS(1));
 }
 
-static void test_a_successor_takes_over_when_its_check_passes_again(void **unused)
+static void test_a_successor_takes_over_when_its_check_passes_again(void **)
 {
-    (void)unused;
     int16_t weight = 0;
     struct cluster *cluster = start_checked(&weight);
     run_checks(cluster, A, 1U << A, 2);
@@ -119,9 +115,8 @@ static void test_a_successor_takes_over_when_its_check_passes_again(void **unuse
     expect(cluster, B, 1, MS(1));
 }
 
-static void test_a_holder_that_passes_once_and_fails_again_hands_over(void **unused)
+static void test_a_holder_that_passes_once_and_fails_again_hands_over(void **)
 {
-    (void)unused;
     int16_t weight = 0;
     struct cluster *cluster = start_checked(&weight);
     run_checks(cluster, A, 7, 4);
@@ -130,9 +125,8 @@ static void test_a_holder_that_passes_once_and_fails_again_hands_over(void **unu
     expect(cluster, B, 1, MS(1));
 }
 
-static void test_one_failed_run_does_not_delay_a_failover(void **unused)
+static void test_one_failed_run_does_not_delay_a_failover(void **)
 {
-    (void)unused;
     int16_t weight = 0;
     struct cluster *cluster = start_checked(&weight);
     run_checks(cluster, A, 1U << B | 1U << C, 1);
@@ -213,9 +207,8 @@ static struct cluster *start_both(struct setup *setup)
 }
 
 /* The slow check keeps failing on B, so a rerun would not help. */
-static void test_an_unrelated_check_on_the_standby_does_not_delay_a_failover(void **unused)
+static void test_an_unrelated_check_on_the_standby_does_not_delay_a_failover(void **)
 {
-    (void)unused;
     struct setup setups[] = {
         {.weights = {0, -10}},
         {.weights = {0, 0}},
@@ -233,9 +226,8 @@ static void test_an_unrelated_check_on_the_standby_does_not_delay_a_failover(voi
     }
 }
 
-static void test_a_falling_check_on_the_standby_does_not_delay_a_drain(void **unused)
+static void test_a_falling_check_on_the_standby_does_not_delay_a_drain(void **)
 {
-    (void)unused;
     struct setup setup = {.is_pair = true};
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
@@ -244,9 +236,8 @@ static void test_a_falling_check_on_the_standby_does_not_delay_a_drain(void **un
     expect(cluster, B, 1, MS(1));
 }
 
-static void test_a_falling_check_on_the_standby_does_not_delay_a_shutdown(void **unused)
+static void test_a_falling_check_on_the_standby_does_not_delay_a_shutdown(void **)
 {
-    (void)unused;
     struct setup setup = {.is_pair = true, .has_group = true};
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
@@ -257,9 +248,8 @@ static void test_a_falling_check_on_the_standby_does_not_delay_a_shutdown(void *
 }
 
 /* B's check is falling, or A's has yet to rise. */
-static void test_a_slow_check_does_not_split_a_group(void **unused)
+static void test_a_slow_check_does_not_split_a_group(void **)
 {
-    (void)unused;
     for (uint8_t i = 0; i < 4; i++) {
         bool rises = i / 2 == 1;
         struct setup setup = {.weights = {0, rises ? -10 : 0}, .is_pair = true, .has_group = true};
@@ -272,9 +262,8 @@ static void test_a_slow_check_does_not_split_a_group(void **unused)
     }
 }
 
-static void test_a_rising_check_does_not_delay_a_failover(void **unused)
+static void test_a_rising_check_does_not_delay_a_failover(void **)
 {
-    (void)unused;
     struct setup setup = {.weights = {0, -10}};
     struct cluster *cluster = start_both(&setup);
     report(cluster, A, SLOW, "---+");
@@ -282,9 +271,8 @@ static void test_a_rising_check_does_not_delay_a_failover(void **unused)
     expect(cluster, B, 1, MS(1));
 }
 
-static void test_a_rising_check_does_not_hold_back_a_preferred_node(void **unused)
+static void test_a_rising_check_does_not_hold_back_a_preferred_node(void **)
 {
-    (void)unused;
     struct setup setup = {.weights = {0, -10}};
     struct cluster *cluster = start_both(&setup);
     report(cluster, A, WEB, "---");
@@ -294,9 +282,8 @@ static void test_a_rising_check_does_not_hold_back_a_preferred_node(void **unuse
 }
 
 /* The holder's failure could be shared: it is the same check, or one that B does not know. */
-static void test_an_old_failure_is_rerun_once_if_it_delays_a_failover(void **unused)
+static void test_an_old_failure_is_rerun_once_if_it_delays_a_failover(void **)
 {
-    (void)unused;
     for (unsigned i = 0; i < 4; i++) {
         struct setup setup = {.is_pair = true, .has_local_names = i / 2 == 1};
         bool recovers = i % 2 == 0;
@@ -314,9 +301,8 @@ static void test_an_old_failure_is_rerun_once_if_it_delays_a_failover(void **unu
     }
 }
 
-static void test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too(void **unused)
+static void test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too(void **)
 {
-    (void)unused;
     struct setup setup = {.weights = {-90, 0}, .is_pair = true};
     for (unsigned ms = 0; ms < 2000; ms += 250) { /* the two heartbeats must arrive together */
         struct cluster *cluster = start_both(&setup);
@@ -333,9 +319,8 @@ static void test_a_check_that_comes_to_matter_during_the_reruns_is_rerun_too(voi
     }
 }
 
-static void test_slow_reruns_delay_a_claim_by_one_second_at_most(void **unused)
+static void test_slow_reruns_delay_a_claim_by_one_second_at_most(void **)
 {
-    (void)unused;
     struct setup setup = {.preempt_delay_ns = MS(1000), .rerun_ns = MS(3000)};
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
@@ -344,9 +329,8 @@ static void test_slow_reruns_delay_a_claim_by_one_second_at_most(void **unused)
     expect(cluster, C, 1, MS(1));
 }
 
-static void test_a_standby_without_a_falling_check_is_preferred(void **unused)
+static void test_a_standby_without_a_falling_check_is_preferred(void **)
 {
-    (void)unused;
     struct setup setup = {0};
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
@@ -355,9 +339,8 @@ static void test_a_standby_without_a_falling_check_is_preferred(void **unused)
     expect(cluster, C, 1, MS(1));
 }
 
-static void test_standbys_with_a_falling_check_do_not_wait_for_each_other(void **unused)
+static void test_standbys_with_a_falling_check_do_not_wait_for_each_other(void **)
 {
-    (void)unused;
     struct setup setup = {0};
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
@@ -368,9 +351,8 @@ static void test_standbys_with_a_falling_check_do_not_wait_for_each_other(void *
     expect(cluster, cluster_holders(cluster, 0) == 1U << B ? B : C, 1, MS(1));
 }
 
-static void test_a_backend_that_two_checks_share_moves_nothing(void **unused)
+static void test_a_backend_that_two_checks_share_moves_nothing(void **)
 {
-    (void)unused;
     for (unsigned i = 0; i < 8 * NODES; i++) {
         struct setup setup = {.weights = {i % 2 == 0 ? 0 : -60, i / 2 % 2 == 0 ? 0 : -30},
                               .has_local_names = i / 4 % 2 == 1};
@@ -409,9 +391,8 @@ static void restart(struct cluster *cluster, uint8_t node, uint64_t lease_ns)
     cluster_run(cluster, MS(5000));
 }
 
-static void test_a_shorter_lease_can_be_reloaded_in_any_order(void **unused)
+static void test_a_shorter_lease_can_be_reloaded_in_any_order(void **)
 {
-    (void)unused;
     for (unsigned first = 0; first < NODES; first++) {
         struct cluster *cluster = start_quorum();
         for (unsigned i = 0; i < NODES; i++) {
@@ -424,9 +405,8 @@ static void test_a_shorter_lease_can_be_reloaded_in_any_order(void **unused)
     }
 }
 
-static void test_restarts_with_a_shorter_lease_move_the_vip_once(void **unused)
+static void test_restarts_with_a_shorter_lease_move_the_vip_once(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_quorum();
     restart(cluster, C, LEASE_NS / 2);
     restart(cluster, B, LEASE_NS / 2);
@@ -434,18 +414,16 @@ static void test_restarts_with_a_shorter_lease_move_the_vip_once(void **unused)
     expect(cluster, B, 1, LEASE_NS);
 }
 
-static void test_a_node_with_a_longer_lease_does_not_preempt(void **unused)
+static void test_a_node_with_a_longer_lease_does_not_preempt(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_quorum();
     restart(cluster, A, 2 * LEASE_NS);
     cluster_run(cluster, MS(60000));
     expect(cluster, B, 1, MS(2));
 }
 
-static void test_a_node_with_a_longer_lease_does_not_block_a_vacant_vip(void **unused)
+static void test_a_node_with_a_longer_lease_does_not_block_a_vacant_vip(void **)
 {
-    (void)unused;
     struct cluster *cluster =
         start((struct cluster_config){.mode = VIP_QUORUM, .lease_ns = LEASE_NS});
     restart(cluster, A, 2 * LEASE_NS);
@@ -455,9 +433,8 @@ static void test_a_node_with_a_longer_lease_does_not_block_a_vacant_vip(void **u
     expect(cluster, C, 1, MS(5));
 }
 
-static void test_a_longer_lease_takes_effect_once_a_majority_has_it(void **unused)
+static void test_a_longer_lease_takes_effect_once_a_majority_has_it(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_quorum();
     restart(cluster, A, 2 * LEASE_NS);
     restart(cluster, C, 2 * LEASE_NS);
@@ -466,9 +443,8 @@ static void test_a_longer_lease_takes_effect_once_a_majority_has_it(void **unuse
 }
 
 /* A and B hear a majority, and a majority accepts their lease, but not the same one. */
-static void test_a_node_that_reaches_only_a_refusing_voter_does_not_preempt(void **unused)
+static void test_a_node_that_reaches_only_a_refusing_voter_does_not_preempt(void **)
 {
-    (void)unused;
     for (unsigned is_reversed = 0; is_reversed < 2; is_reversed++) {
         struct cluster *cluster =
             start((struct cluster_config){.mode = VIP_QUORUM, .lease_ns = LEASE_NS});
@@ -486,9 +462,8 @@ static void test_a_node_that_reaches_only_a_refusing_voter_does_not_preempt(void
     }
 }
 
-static void test_a_cut_path_does_not_block_a_drain_while_leases_differ(void **unused)
+static void test_a_cut_path_does_not_block_a_drain_while_leases_differ(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_quorum();
     write_lease(cluster, A, LEASE_NS / 2);
     assert_true(cluster_reload(cluster, A));
@@ -499,9 +474,8 @@ static void test_a_cut_path_does_not_block_a_drain_while_leases_differ(void **un
     expect(cluster, B, 1, MS(2));
 }
 
-static void test_a_voter_that_has_reloaded_a_shorter_lease_still_counts(void **unused)
+static void test_a_voter_that_has_reloaded_a_shorter_lease_still_counts(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_quorum();
     cluster_condition(cluster, A, true, true);
     write_lease(cluster, C, LEASE_NS / 2);
@@ -514,9 +488,8 @@ static void test_a_voter_that_has_reloaded_a_shorter_lease_still_counts(void **u
     expect(cluster, A, 2, MS(10));
 }
 
-static void test_a_holder_whose_check_fails_yields_even_to_a_futile_claim(void **unused)
+static void test_a_holder_whose_check_fails_yields_even_to_a_futile_claim(void **)
 {
-    (void)unused;
     int16_t weight = -50;
     struct cluster *cluster = start((struct cluster_config){
         .mode = VIP_QUORUM, .lease_ns = LEASE_NS, .configure = configure_check, .arg = &weight});
@@ -547,24 +520,21 @@ static struct cluster *start_with_other_voters(void)
     return cluster;
 }
 
-static void test_a_node_that_cannot_count_the_votes_does_not_preempt(void **unused)
+static void test_a_node_that_cannot_count_the_votes_does_not_preempt(void **)
 {
-    (void)unused;
     expect(start_with_other_voters(), B, 1, MS(2));
 }
 
-static void test_a_node_preempts_once_the_others_have_its_voters(void **unused)
+static void test_a_node_preempts_once_the_others_have_its_voters(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_with_other_voters();
     assert_true(cluster_change_voters(cluster, B, 2));
     cluster_run(cluster, MS(60000));
     expect(cluster, A, 2, MS(4));
 }
 
-static void test_a_node_that_cannot_count_the_votes_does_not_block_a_drain(void **unused)
+static void test_a_node_that_cannot_count_the_votes_does_not_block_a_drain(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_with_other_voters();
     cluster_condition(cluster, B, true, true);
     cluster_run(cluster, MS(60000));

@@ -21,9 +21,8 @@ static unsigned shares(const struct cluster *cluster)
     return ret;
 }
 
-static void test_a_simultaneous_start_is_even_without_a_move(void **state)
+static void test_a_simultaneous_start_is_even_without_a_move(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 8; seed++) {
         struct cluster_config config = spreading(seed);
         config.preempt = seed <= 4;
@@ -34,9 +33,8 @@ static void test_a_simultaneous_start_is_even_without_a_move(void **state)
     }
 }
 
-static void test_a_drain_moves_each_vip_once_although_the_others_are_delayed(void **state)
+static void test_a_drain_moves_each_vip_once_although_the_others_are_delayed(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 59; seed += 2) {
         struct cluster_config config = spreading(seed);
         config.preempt_delay_ns = 60 * NS_PER_S;
@@ -53,18 +51,15 @@ static void test_a_drain_moves_each_vip_once_although_the_others_are_delayed(voi
     }
 }
 
-static void restrict_two(void *arg, uint8_t self, struct core_config *config)
+static void restrict_two(void *, uint8_t, struct core_config *config)
 {
-    (void)arg;
-    (void)self;
     config->vips[5].candidates = BIT(0) | BIT(1);
     config->vips[6].candidates = BIT(1);
 }
 
 /* Nodes that meet in different orders disagree on who is due for which VIP. */
-static void test_no_claim_lasts_after_a_partition(void **state)
+static void test_no_claim_lasts_after_a_partition(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 399; seed += 2) {
         struct cluster_config config = spreading(seed);
         config.vip_count = 7;
@@ -86,9 +81,8 @@ static void test_no_claim_lasts_after_a_partition(void **state)
     }
 }
 
-static void test_a_start_one_by_one_and_a_rolling_restart_end_even(void **state)
+static void test_a_start_one_by_one_and_a_rolling_restart_end_even(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 4; seed++) {
         const struct cluster_config config = spreading(seed);
         struct cluster *cluster = cluster_new(&config);
@@ -120,9 +114,8 @@ static uint64_t longest_gap(const struct cluster *cluster)
     return ret;
 }
 
-static void test_a_failure_moves_that_nodes_vips_to_the_announced_successors(void **state)
+static void test_a_failure_moves_that_nodes_vips_to_the_announced_successors(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 10; seed++) {
         struct cluster_config config = spreading(seed);
         config.node_count = 5;
@@ -181,23 +174,20 @@ static void assert_deaths_cost_one_failover(bool spread, int deaths)
 }
 
 /* The loads then decide, so the VIP may go to a node that had a low rank. */
-static void test_a_successor_that_dies_with_the_holder_causes_no_delay(void **state)
+static void test_a_successor_that_dies_with_the_holder_causes_no_delay(void **)
 {
-    (void)state;
     assert_deaths_cost_one_failover(true, 2);
 }
 
 /* Each is first probed as another's standby, and its own standbys must be probed too [SPEC R34]. */
-static void test_three_holders_that_die_together_cause_no_delay(void **state)
+static void test_three_holders_that_die_together_cause_no_delay(void **)
 {
-    (void)state;
     assert_deaths_cost_one_failover(false, 3);
     assert_deaths_cost_one_failover(true, 3);
 }
 
-static void test_a_returning_node_takes_the_smaller_share_after_its_delay(void **state)
+static void test_a_returning_node_takes_the_smaller_share_after_its_delay(void **)
 {
-    (void)state;
     struct cluster_config config = spreading(1);
     config.vip_count = 8;
     config.preempt_delay_ns = 2 * SETTLE_NS;
@@ -216,9 +206,8 @@ static void test_a_returning_node_takes_the_smaller_share_after_its_delay(void *
 }
 
 /* The returning node is eligible for the VIPs in mode available before it sees a majority. */
-static void test_a_node_that_returns_to_both_modes_causes_one_move(void **state)
+static void test_a_node_that_returns_to_both_modes_causes_one_move(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 14; seed++) {
         struct cluster_config config = spreading(seed);
         config.mode = VIP_QUORUM;
@@ -238,9 +227,8 @@ static void test_a_node_that_returns_to_both_modes_causes_one_move(void **state)
     }
 }
 
-static void test_without_preempt_only_vacant_vips_are_spread(void **state)
+static void test_without_preempt_only_vacant_vips_are_spread(void **)
 {
-    (void)state;
     struct cluster_config config = spreading(1);
     config.preempt = false;
     struct cluster *cluster = cluster_new(&config);
@@ -256,16 +244,14 @@ static void test_without_preempt_only_vacant_vips_are_spread(void **state)
 }
 
 /* Node 0 is preferred for two VIPs, and nobody may hold the last one. */
-static void pin_two(void *arg, uint8_t self, struct core_config *config)
+static void pin_two(void *, uint8_t self, struct core_config *config)
 {
-    (void)arg;
     config->vips[0].priority = config->vips[1].priority = self == 0 ? 200 : 100;
     config->vips[VIPS].candidates = 0;
 }
 
-static void test_priorities_come_first_and_their_vips_count(void **state)
+static void test_priorities_come_first_and_their_vips_count(void **)
 {
-    (void)state;
     struct cluster_config config = spreading(1);
     config.vip_count = VIPS + 1;
     config.configure = pin_two;
@@ -276,17 +262,15 @@ static void test_priorities_come_first_and_their_vips_count(void **state)
 }
 
 /* VIPs 0 and 1 are for nodes 0 and 1, VIPs 2 and 3 for any node, and VIP 4 is for node 2. */
-static void restrict_some(void *arg, uint8_t self, struct core_config *config)
+static void restrict_some(void *, uint8_t self, struct core_config *config)
 {
-    (void)arg;
     config->vips[0].priority = config->vips[1].priority = self == 0 ? 200 : 100;
     config->vips[0].candidates = config->vips[1].candidates = BIT(0) | BIT(1);
     config->vips[4].candidates = BIT(2);
 }
 
-static void test_a_failure_moves_no_other_vip_even_if_it_leaves_a_gap(void **state)
+static void test_a_failure_moves_no_other_vip_even_if_it_leaves_a_gap(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 12; seed++) {
         struct cluster_config config = spreading(seed);
         config.vip_count = 5;
@@ -310,9 +294,8 @@ static void test_a_failure_moves_no_other_vip_even_if_it_leaves_a_gap(void **sta
     }
 }
 
-static void test_a_late_node_gets_its_share_beside_restricted_vips(void **state)
+static void test_a_late_node_gets_its_share_beside_restricted_vips(void **)
 {
-    (void)state;
     struct cluster_config config = spreading(1);
     config.vip_count = 9;
     config.configure = restrict_some;
@@ -325,9 +308,8 @@ static void test_a_late_node_gets_its_share_beside_restricted_vips(void **state)
     cluster_free(cluster);
 }
 
-static void test_a_take_moves_no_other_vip_and_its_release_evens_out(void **state)
+static void test_a_take_moves_no_other_vip_and_its_release_evens_out(void **)
 {
-    (void)state;
     const struct cluster_config config = spreading(1);
     struct cluster *cluster = start(&config);
     const uint64_t vip = vips_on(cluster, 0) & -vips_on(cluster, 0);
@@ -351,9 +333,8 @@ static void roll_out(void *arg, uint8_t self, struct core_config *config)
     config->config += config->spread;
 }
 
-static void test_spreading_waits_until_every_live_node_has_it(void **state)
+static void test_spreading_waits_until_every_live_node_has_it(void **)
 {
-    (void)state;
     uint64_t spreaders = 0;
     struct cluster_config config = usual(1);
     config.vip_count = 9;
@@ -383,9 +364,8 @@ static void roll_out_to_group(void *arg, uint8_t self, struct core_config *confi
     }
 }
 
-static void test_a_group_stays_whole_while_nodes_differ_in_spread(void **state)
+static void test_a_group_stays_whole_while_nodes_differ_in_spread(void **)
 {
-    (void)state;
     for (uint8_t late = 0; late < 2; late++) {
         uint64_t spreaders = BIT(late);
         struct cluster_config config = usual(1);
@@ -405,11 +385,10 @@ static void test_a_group_stays_whole_while_nodes_differ_in_spread(void **state)
     }
 }
 
-static void test_a_release_that_overtakes_its_claim_moves_nothing_else(void **state)
+static void test_a_release_that_overtakes_its_claim_moves_nothing_else(void **)
 {
     const struct cluster_conditions slow = {.delay_ns = T_NS / 20};
     struct cluster_config config = spreading(1);
-    (void)state;
     config.node_count = config.vip_count = 4;
     for (uint8_t pair = 0; pair < 12; pair++) {
         const uint8_t node = pair / 3;
@@ -440,9 +419,8 @@ static void set_service(struct cluster *cluster, uint8_t node, uint8_t vip, bool
     settle(cluster);
 }
 
-static void test_a_service_that_fails_and_recovers_moves_only_its_own_vip(void **state)
+static void test_a_service_that_fails_and_recovers_moves_only_its_own_vip(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 2; seed++) {
         struct cluster_config config = spreading(seed);
         config.has_services = true;
@@ -459,9 +437,8 @@ static void test_a_service_that_fails_and_recovers_moves_only_its_own_vip(void *
     }
 }
 
-static void test_adding_a_vip_moves_no_other(void **state)
+static void test_adding_a_vip_moves_no_other(void **)
 {
-    (void)state;
     struct cluster_config config = spreading(1);
     config.vip_count = 12;
     struct cluster *cluster = cluster_new(&config);
@@ -489,9 +466,8 @@ static void test_adding_a_vip_moves_no_other(void **state)
     cluster_free(cluster);
 }
 
-static void test_a_returning_node_gets_back_what_it_had(void **state)
+static void test_a_returning_node_gets_back_what_it_had(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 2; seed++) {
         struct cluster_config config = spreading(seed);
         config.vip_count = 12;
@@ -521,9 +497,8 @@ static void test_a_returning_node_gets_back_what_it_had(void **state)
     }
 }
 
-static void test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed(void **state)
+static void test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 39; seed += 2) {
         struct cluster_config config = spreading(seed);
         config.node_count = 4;
@@ -543,10 +518,8 @@ static void test_a_shutdown_moves_each_vip_once_although_the_others_are_delayed(
     }
 }
 
-static void share_only_the_first_with_node_1(void *arg, uint8_t self, struct core_config *config)
+static void share_only_the_first_with_node_1(void *, uint8_t, struct core_config *config)
 {
-    (void)arg;
-    (void)self;
     for (uint8_t vip = 0; vip < config->vip_count; vip++) {
         config->vips[vip].candidates = BIT(0) | BIT(vip == 0 ? 1 : 2);
     }
@@ -564,9 +537,8 @@ static void fail_services(struct cluster *cluster, uint8_t node, uint64_t vips)
 
 /* Node 1 starts, and expects node 0 to take more VIPs, which would leave one for node 1. Node 0 is
  * not due in its own view, and never does. */
-static void test_a_share_that_never_came_is_not_taken_at_a_later_failure(void **state)
+static void test_a_share_that_never_came_is_not_taken_at_a_later_failure(void **)
 {
-    (void)state;
     struct cluster_config config = spreading(1);
     config.vip_count = 8;
     config.has_services = true;
@@ -586,9 +558,8 @@ static void test_a_share_that_never_came_is_not_taken_at_a_later_failure(void **
 }
 
 /* Voters that have lost their state abstain at first, so the claims of node 0 take long. */
-static void test_a_node_stays_due_while_the_first_claims_wait_for_votes(void **state)
+static void test_a_node_stays_due_while_the_first_claims_wait_for_votes(void **)
 {
-    (void)state;
     struct cluster_config config = spreading(2);
     config.hosts_remember = false;
     struct cluster *cluster = cluster_new(&config);
@@ -607,9 +578,8 @@ static void test_a_node_stays_due_while_the_first_claims_wait_for_votes(void **s
 
 /* At the highest priority the others give way to a taker, and the first to hear of its drain is
  * briefly the only one that is ready. */
-static void test_the_drain_of_a_taker_moves_each_vip_once(void **state)
+static void test_the_drain_of_a_taker_moves_each_vip_once(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 19; seed += 2) {
         struct cluster_config config = spreading(seed);
         config.priority[0] = config.priority[1] = config.priority[2] = UINT8_MAX;

@@ -2,18 +2,15 @@
 /* Spreading treats a group as one unit [SPEC R155, R157]. */
 #include "core_steer.h"
 
-static void group_four(void *arg, uint8_t self, struct core_config *config)
+static void group_four(void *, uint8_t, struct core_config *config)
 {
-    (void)arg;
-    (void)self;
     for (uint8_t vip = 0; vip < 4; vip++) {
         config->vips[vip].group = 7;
     }
 }
 
-static void test_a_group_counts_as_one(void **state)
+static void test_a_group_counts_as_one(void **)
 {
-    (void)state;
     struct cluster_config config = usual(1);
     config.spread = true;
     config.configure = group_four;
@@ -30,9 +27,8 @@ static void test_a_group_counts_as_one(void **state)
 }
 
 /* The node that has yielded the leading VIP plans to get the group back, to even out the loads. */
-static void test_a_group_that_two_nodes_take_at_once_has_one_holder_when_they_meet(void **state)
+static void test_a_group_that_two_nodes_take_at_once_has_one_holder_when_they_meet(void **)
 {
-    (void)state;
     for (uint8_t loaded = 0; loaded < 2; loaded++) {
         for (uint64_t seed = 1; seed <= 39; seed += 2) {
             struct cluster_config config = usual(seed);

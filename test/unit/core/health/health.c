@@ -59,12 +59,11 @@ static bool is_healthy(void)
     return (core.draft.flags & RECORD_HEALTHY) != 0;
 }
 
-static void test_only_a_check_without_a_result_has_failed_when_patience_ends(void **state)
+static void test_only_a_check_without_a_result_has_failed_when_patience_ends(void **)
 {
     static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0},
                                                {1, 1, -10, false, 1, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 2);
     result(0, true);
     now_ns += PATIENCE_NS;
@@ -76,12 +75,11 @@ static void test_only_a_check_without_a_result_has_failed_when_patience_ends(voi
     assert_int_equal(entry(1)->priority, 100);
 }
 
-static void test_nothing_is_claimed_before_every_check_has_a_result(void **state)
+static void test_nothing_is_claimed_before_every_check_has_a_result(void **)
 {
     static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0},
                                                {3, 3, 0, false, 1, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 2);
     assert_int_equal(entry(0)->ready, VIP_READY_NO);
     assert_int_equal(core.arbiters[0].state, VIP_STANDBY);
@@ -93,12 +91,11 @@ static void test_nothing_is_claimed_before_every_check_has_a_result(void **state
     assert_int_equal(core.arbiters[0].state, VIP_CLAIMING);
 }
 
-static void test_nothing_is_claimed_before_every_check_has_risen(void **state)
+static void test_nothing_is_claimed_before_every_check_has_risen(void **)
 {
     static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE, 0},
                                                {1, 1, -5, true, 0, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 2);
     result(1, true);
     result(0, true);
@@ -111,11 +108,10 @@ static void test_nothing_is_claimed_before_every_check_has_risen(void **state)
     assert_int_equal(core.arbiters[0].state, VIP_CLAIMING);
 }
 
-static void test_a_check_that_fails_while_it_rises_begins_again(void **state)
+static void test_a_check_that_fails_while_it_rises_begins_again(void **)
 {
     static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 1);
     result(0, true);
     result(0, true);
@@ -128,11 +124,10 @@ static void test_a_check_that_fails_while_it_rises_begins_again(void **state)
     assert_int_equal(core.health[0].state, CHECK_OK);
 }
 
-static void test_without_rise_at_start_only_a_recovery_takes_rise_results(void **state)
+static void test_without_rise_at_start_only_a_recovery_takes_rise_results(void **)
 {
     static const struct core_check checks[] = {{2, 1, 0, true, 0, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 1);
     core.config.rise_at_once = 1;
     result(0, true);
@@ -143,11 +138,10 @@ static void test_without_rise_at_start_only_a_recovery_takes_rise_results(void *
 }
 
 /* The node must not wait for ever for the rest. */
-static void test_a_check_that_rises_and_falls_silent_has_failed_after_a_while(void **state)
+static void test_a_check_that_rises_and_falls_silent_has_failed_after_a_while(void **)
 {
     static const struct core_check checks[] = {{3, 3, 0, true, 0, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 1);
     now_ns += PATIENCE_NS - NS_PER_S;
     result(0, true);
@@ -160,11 +154,10 @@ static void test_a_check_that_rises_and_falls_silent_has_failed_after_a_while(vo
     assert_int_equal(core.health[0].state, CHECK_FAILED);
 }
 
-static void test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once(void **state)
+static void test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once(void **)
 {
     static const struct core_check checks[] = {{2, 3, 0, true, 0, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 1);
     result(0, true);
     result(0, true);
@@ -188,11 +181,10 @@ static void test_results_count_after_rise_or_fall_and_the_first_bad_one_at_once(
     assert_int_equal(entry(0)->ready, VIP_READY_YES); /* fail_open */
 }
 
-static void test_a_check_for_one_vip_concerns_no_other(void **state)
+static void test_a_check_for_one_vip_concerns_no_other(void **)
 {
     static const struct core_check checks[] = {{1, 1, 0, false, 2, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 1);
     result(0, false);
     assert_true(is_healthy());
@@ -206,11 +198,10 @@ static void test_a_check_for_one_vip_concerns_no_other(void **state)
     assert_int_equal(entry(1)->ready, VIP_READY_NO);
 }
 
-static void test_a_vip_has_its_own_fail_open(void **state)
+static void test_a_vip_has_its_own_fail_open(void **)
 {
     static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 1);
     core.config.vips[1].fail_open = FAIL_OPEN_NO;
     result(0, false);
@@ -223,12 +214,11 @@ static void test_a_vip_has_its_own_fail_open(void **state)
     assert_int_equal(entry(1)->ready, VIP_READY_YES);
 }
 
-static void test_a_node_without_the_role_is_healthy_and_not_ready(void **state)
+static void test_a_node_without_the_role_is_healthy_and_not_ready(void **)
 {
     static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0},
                                                {1, 1, 0, false, 2, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 2);
     core.config.roles = BIT(0) | BIT(1);
     result(0, true);
@@ -241,11 +231,10 @@ static void test_a_node_without_the_role_is_healthy_and_not_ready(void **state)
     assert_true(is_healthy());
 }
 
-static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void **state)
+static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void **)
 {
     static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 1);
     core.config.roles = BIT(0);
     core.health[0].trusted = true;
@@ -256,24 +245,22 @@ static void test_a_role_check_that_a_reload_adds_has_to_pass_before_a_claim(void
     assert_int_equal(entry(1)->ready, VIP_READY_NO);
 }
 
-static void test_a_final_failure_counts_at_once(void **state)
+static void test_a_final_failure_counts_at_once(void **)
 {
     static const struct core_check checks[] = {{1, 3, 0, true, 0, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 1);
     result(0, true);
     step((struct event){.type = EVENT_CHECK, .check = {.is_final = true}});
     assert_int_equal(core.health[0].state, CHECK_FAILED);
 }
 
-static void test_weights_add_up_and_the_priority_stays_within_1_and_255(void **state)
+static void test_weights_add_up_and_the_priority_stays_within_1_and_255(void **)
 {
     static const struct core_check checks[] = {{1, 1, -30, true, 0, ID_NONE, 0},
                                                {1, 1, -90, false, 1, ID_NONE, 0},
                                                {1, 1, 250, false, 2, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 3);
     result(0, true);
     result(1, true);
@@ -291,12 +278,11 @@ static void test_weights_add_up_and_the_priority_stays_within_1_and_255(void **s
     assert_int_equal(entry(0)->priority, 100);
 }
 
-static void test_checks_without_a_result_have_failed_after_a_while(void **state)
+static void test_checks_without_a_result_have_failed_after_a_while(void **)
 {
     static const struct core_check checks[] = {{2, 3, 0, true, 0, ID_NONE, 0}};
     struct check_view view;
 
-    (void)state;
     begin(checks, 1);
     now_ns += PATIENCE_NS - NS_PER_MS;
     step((struct event){.type = EVENT_TIMER});
@@ -312,12 +298,11 @@ static void test_checks_without_a_result_have_failed_after_a_while(void **state)
 }
 
 /* One has been configured a second after the other: its patience ends a second later. */
-static void test_each_check_has_a_patience_of_its_own(void **state)
+static void test_each_check_has_a_patience_of_its_own(void **)
 {
     static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0},
                                                {1, 1, -10, false, 1, ID_NONE, 0}};
 
-    (void)state;
     begin(checks, 2);
     core.health[1].since.ns += NS_PER_S;
     now_ns += PATIENCE_NS;
@@ -329,12 +314,11 @@ static void test_each_check_has_a_patience_of_its_own(void **state)
     assert_int_equal(core.health[1].state, CHECK_FAILED);
 }
 
-static void test_each_change_is_told_once_with_a_reason(void **state)
+static void test_each_change_is_told_once_with_a_reason(void **)
 {
     static const struct core_check checks[] = {{1, 1, 0, true, 0, ID_NONE, 0}};
     const struct change *change = &actions.items[0].change;
 
-    (void)state;
     begin(checks, 1);
     result(0, true);
     assert_int_equal(actions.items[0].type, ACTION_CHANGE);
@@ -348,9 +332,8 @@ static void test_each_change_is_told_once_with_a_reason(void **state)
     }
 }
 
-static void test_a_check_that_a_reload_edits_attracts_no_vip_before_it_passes(void **state)
+static void test_a_check_that_a_reload_edits_attracts_no_vip_before_it_passes(void **)
 {
-    (void)state;
     static const struct core_check checks[] = {{1, 3, 0, true, 0, ID_NONE, 0}};
     begin(checks, 1);
     core.health[0].trusted = true;

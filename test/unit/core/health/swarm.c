@@ -78,7 +78,7 @@ static enum reason swarm_reason(void)
     return REASON_STARTED;
 }
 
-static void test_a_part_of_a_list_says_something_from_its_first_to_its_last_key_only(void **unused)
+static void test_a_part_of_a_list_says_something_from_its_first_to_its_last_key_only(void **)
 {
     static const uint64_t before[] = {8 | DRAINED, 100 | DRAINED};
     static const uint64_t behind[] = {800 | DRAINED, 900 | DRAINED};
@@ -88,7 +88,6 @@ static void test_a_part_of_a_list_says_something_from_its_first_to_its_last_key_
     static const uint64_t round_first[] = {300 | DRAINED, 8 | DRAINED};
     static const uint64_t named[] = {8 | DRAINED, OWN | DRAINED, 900 | DRAINED};
 
-    (void)unused;
     struct core *core = docker_core(1, true, 0);
     be_worker(core, OWN);
     manager_says(core, SWARM_REPORT_PART, named, 3);
@@ -109,11 +108,10 @@ static void test_a_part_of_a_list_says_something_from_its_first_to_its_last_key_
     free(core);
 }
 
-static void test_the_report_of_a_witness_does_not_count_and_is_not_sent(void **unused)
+static void test_the_report_of_a_witness_does_not_count_and_is_not_sent(void **)
 {
     static const uint64_t named[] = {OWN | DRAINED};
 
-    (void)unused;
     struct core *core = docker_core(1, true, 0);
     be_worker(core, OWN);
     core->config.nodes[1].witness = true;
@@ -131,11 +129,10 @@ static void test_the_report_of_a_witness_does_not_count_and_is_not_sent(void **u
 }
 
 /* Two swarms in one cluster: their indexes cannot be compared. */
-static void test_managers_that_stay_apart_for_a_minute_are_of_two_swarms(void **unused)
+static void test_managers_that_stay_apart_for_a_minute_are_of_two_swarms(void **)
 {
     uint8_t nodes[2];
 
-    (void)unused;
     struct core *core = docker_core(1, true, 0);
     be_manager(core, 0);
     manager_says(core, SWARM_REPORT_WHOLE, nullptr, 0);
@@ -161,12 +158,11 @@ static void test_managers_that_stay_apart_for_a_minute_are_of_two_swarms(void **
     free(core);
 }
 
-static void test_who_is_paused_drained_and_active_again_is_told_why(void **unused)
+static void test_who_is_paused_drained_and_active_again_is_told_why(void **)
 {
     static const uint64_t paused[] = {OWN | PAUSED};
     static const uint64_t drained[] = {OWN | DRAINED};
 
-    (void)unused;
     struct core *core = docker_core(1, true, 0);
     be_worker(core, OWN);
     manager_says(core, SWARM_REPORT_WHOLE, paused, 1);
@@ -185,11 +181,10 @@ static void test_who_is_paused_drained_and_active_again_is_told_why(void **unuse
 }
 
 /* The check of the engine is for the second VIP: only that one is given up. */
-static void test_a_drain_is_for_the_vips_of_the_check_that_asked(void **unused)
+static void test_a_drain_is_for_the_vips_of_the_check_that_asked(void **)
 {
     static const uint64_t drained[] = {OWN | DRAINED};
 
-    (void)unused;
     struct core *core = docker_core(2, false, 2);
     be_worker(core, OWN);
     manager_says(core, SWARM_REPORT_WHOLE, drained, 1);
@@ -200,9 +195,8 @@ static void test_a_drain_is_for_the_vips_of_the_check_that_asked(void **unused)
 }
 
 /* Until each has been named, and the next one again from the last of the part before. */
-static void test_exceptions_without_room_take_turns_from_heartbeat_to_heartbeat(void **unused)
+static void test_exceptions_without_room_take_turns_from_heartbeat_to_heartbeat(void **)
 {
-    (void)unused;
     struct core *core = docker_core(1, true, 0);
     uint64_t next = 8;
     be_manager(core, 150);
@@ -231,9 +225,8 @@ static bool has_room(const struct record *record)
     return record->swarm.exception_count <= room;
 }
 
-static void test_a_full_record_names_one_exception_at_a_time(void **unused)
+static void test_a_full_record_names_one_exception_at_a_time(void **)
 {
-    (void)unused;
     struct core *core = docker_core(VIPS_MAX, true, 0);
     room = 1;
     core->config.record_fits = has_room;
@@ -249,9 +242,8 @@ static void test_a_full_record_names_one_exception_at_a_time(void **unused)
     free(core);
 }
 
-static void test_exceptions_take_the_room_that_is_left(void **unused)
+static void test_exceptions_take_the_room_that_is_left(void **)
 {
-    (void)unused;
     struct core *core = docker_core(1, true, 0);
     room = 20;
     core->config.record_fits = has_room;
@@ -263,14 +255,13 @@ static void test_exceptions_take_the_room_that_is_left(void **unused)
 }
 
 /* Another check comes and goes; when the one goes that asks, nobody asks the engine any more. */
-static void test_what_the_swarm_says_stays_with_the_check_that_asks(void **unused)
+static void test_what_the_swarm_says_stays_with_the_check_that_asks(void **)
 {
     static const uint64_t drained[] = {OWN | DRAINED};
     const struct core_reload second = {.checks = BIT(1)};
     const struct core_reload first = {.checks = BIT(0)};
     struct core_config config = docker_config(1, true, 0);
 
-    (void)unused;
     struct core *core = docker_core(1, true, 0);
     config.check_count = 2;
     config.checks[1] = config.checks[0];

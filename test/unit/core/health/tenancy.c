@@ -5,9 +5,8 @@
 
 #include "tenancy_world.h"
 
-static void test_an_address_follows_the_ready_containers(void **state)
+static void test_an_address_follows_the_ready_containers(void **)
 {
-    (void)state;
     for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
         struct world *world = start((struct cluster_config){.mode = mode});
         report(world, 2, tenant(OLD, false));
@@ -23,10 +22,9 @@ static void test_an_address_follows_the_ready_containers(void **state)
     }
 }
 
-static void test_a_stale_tenant_keeps_an_address_only_for_lack_of_a_standby(void **state)
+static void test_a_stale_tenant_keeps_an_address_only_for_lack_of_a_standby(void **)
 {
     struct tenants stale = tenant(OLD, true);
-    (void)state;
     stale.is_stale = true;
     for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
         struct world *world = start((struct cluster_config){.mode = mode});
@@ -47,10 +45,9 @@ static void test_a_stale_tenant_keeps_an_address_only_for_lack_of_a_standby(void
     }
 }
 
-static void test_a_single_host_serves_and_its_address_ends_with_the_daemon(void **state)
+static void test_a_single_host_serves_and_its_address_ends_with_the_daemon(void **)
 {
     struct world *world = start((struct cluster_config){.node_count = 1});
-    (void)state;
     run(world, 0, OLD);
     expect(world, START_NS, ON(0));
     cluster_condition(world->cluster, 0, true, true);
@@ -59,9 +56,8 @@ static void test_a_single_host_serves_and_its_address_ends_with_the_daemon(void 
     expect(world, CLUSTER_KERNEL_LEASE_NS + T_NS, NOBODY);
 }
 
-static void test_unused_addresses_cause_no_change_and_no_traffic(void **state)
+static void test_unused_addresses_cause_no_change_and_no_traffic(void **)
 {
-    (void)state;
     for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
         struct world *world = start((struct cluster_config){.vip_count = VIPS_MAX, .mode = mode});
         const uint64_t before = cluster_datagrams(world->cluster);
@@ -76,11 +72,10 @@ static void test_unused_addresses_cause_no_change_and_no_traffic(void **state)
     }
 }
 
-static void test_an_address_is_probed_whenever_it_comes_into_use(void **state)
+static void test_an_address_is_probed_whenever_it_comes_into_use(void **)
 {
     struct world *world = start((struct cluster_config){0});
     struct vip_view view;
-    (void)state;
     run(world, 1, OLD);
     expect(world, START_NS, ON(1));
     stop_container(world, 1);
@@ -98,9 +93,8 @@ static void test_an_address_is_probed_whenever_it_comes_into_use(void **state)
     assert_false(view.in_conflict);
 }
 
-static void test_replicas_that_start_together_give_one_holder(void **state)
+static void test_replicas_that_start_together_give_one_holder(void **)
 {
-    (void)state;
     for (uint64_t pause_ns = MOVE_NS; pause_ns < 2 * T_NS; pause_ns += T_NS / 4) {
         struct world *world = start((struct cluster_config){0});
         run(world, 3, OLD);
@@ -113,9 +107,8 @@ static void test_replicas_that_start_together_give_one_holder(void **state)
     }
 }
 
-static void test_the_incumbent_keeps_the_address_until_its_last_container_stops(void **state)
+static void test_the_incumbent_keeps_the_address_until_its_last_container_stops(void **)
 {
-    (void)state;
     for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
         struct world *world = start((struct cluster_config){.mode = mode});
         run(world, 3, NEW);
@@ -141,9 +134,8 @@ static void test_the_incumbent_keeps_the_address_until_its_last_container_stops(
     }
 }
 
-static void test_a_degraded_container_serves_only_for_lack_of_a_healthy_one(void **state)
+static void test_a_degraded_container_serves_only_for_lack_of_a_healthy_one(void **)
 {
-    (void)state;
     for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
         /* The healthy container is first of the same service, and then of another. */
         for (uint32_t other = NEW; other <= MIDDLE; other++) {
@@ -165,11 +157,10 @@ static void test_a_degraded_container_serves_only_for_lack_of_a_healthy_one(void
     }
 }
 
-static void test_the_healthiest_tenant_of_a_node_is_mapped(void **state)
+static void test_the_healthiest_tenant_of_a_node_is_mapped(void **)
 {
     struct world *world = start((struct cluster_config){.node_count = 1});
     struct tenants both = tenant(OLD, true);
-    (void)state;
     both.services[both.count++] = NEW;
     report(world, 0, both);
     expect(world, START_NS, ON(0));
@@ -188,11 +179,10 @@ static void keep_and_fail_closed(void *arg, uint8_t self, struct core_config *co
     config->vips[0].fail_open = FAIL_OPEN_NO;
 }
 
-static void test_a_stopping_container_keeps_the_address_for_lack_of_another(void **state)
+static void test_a_stopping_container_keeps_the_address_for_lack_of_another(void **)
 {
     struct world *world = start((struct cluster_config){.configure = keep_and_fail_closed});
     const struct tenants stopping = {.is_stopping = true};
-    (void)state;
     report(world, 1, degraded(NEW));
     expect(world, SETTLE_NS, NOBODY);
     run(world, 0, NEW);
@@ -207,9 +197,8 @@ static void test_a_stopping_container_keeps_the_address_for_lack_of_another(void
     expect(world, MOVE_NS, NOBODY);
 }
 
-static void test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_added(void **state)
+static void test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_added(void **)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
         struct world *world = start((struct cluster_config){.seed = seed});
         struct vip_view view = {.may_be_in_kernel = false};
@@ -224,10 +213,9 @@ static void test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_adde
     }
 }
 
-static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(void **state)
+static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(void **)
 {
     struct world *world = start((struct cluster_config){0});
-    (void)state;
     run(world, 0, OLD);
     expect(world, START_NS, ON(0));
     run(world, 3, NEW);
@@ -239,10 +227,9 @@ static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(
     expect(world, SETTLE_NS, ON(0));
 }
 
-static void test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address(void **state)
+static void test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address(void **)
 {
     struct world *world = start((struct cluster_config){0});
-    (void)state;
     run(world, 0, NEW);
     expect(world, START_NS, ON(0));
     run(world, 1, OLD);
@@ -259,11 +246,10 @@ static void test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address
     expect(world, 4 * SETTLE_NS, ON(0));
 }
 
-static void test_an_incumbent_keeps_its_address_through_one_kernel_error(void **state)
+static void test_an_incumbent_keeps_its_address_through_one_kernel_error(void **)
 {
     struct world *world = start((struct cluster_config){0});
     struct vip_view view = {0};
-    (void)state;
     run(world, 0, NEW);
     run(world, 2, NEW);
     expect(world, START_NS, ON(0));
@@ -281,9 +267,8 @@ static void test_an_incumbent_keeps_its_address_through_one_kernel_error(void **
     expect(world, START_NS, ON(2));
 }
 
-static void test_an_incumbent_that_returns_gets_its_address_back(void **state)
+static void test_an_incumbent_that_returns_gets_its_address_back(void **)
 {
-    (void)state;
     for (enum vip_mode mode = 0; mode < VIP_MODE_COUNT; mode++) {
         struct world *world = start((struct cluster_config){.mode = mode});
         struct tenants both = tenant(OLD, true);
@@ -310,11 +295,10 @@ static void test_an_incumbent_that_returns_gets_its_address_back(void **state)
     }
 }
 
-static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins(void **state)
+static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins(void **)
 {
     struct world *world = start((struct cluster_config){0});
     struct tenants as_old = tenant(MIDDLE, true);
-    (void)state;
     run(world, 0, NEW);
     run(world, 1, MIDDLE);
     run(world, 2, OLD);
@@ -330,11 +314,10 @@ static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_
     expect(world, START_NS, ON(3));
 }
 
-static void test_a_holder_whose_service_changes_yields_to_the_incumbents_standby(void **state)
+static void test_a_holder_whose_service_changes_yields_to_the_incumbents_standby(void **)
 {
     struct world *world = start((struct cluster_config){0});
     struct tenants both = tenant(OLD, true);
-    (void)state;
     run(world, 0, NEW);
     run(world, 3, NEW);
     expect(world, START_NS, ON(0));
@@ -349,9 +332,8 @@ static void test_a_holder_whose_service_changes_yields_to_the_incumbents_standby
     expect(world, START_NS, ON(0));
 }
 
-static void test_32_services_fit_into_a_record_or_degrade_to_a_plain_election(void **state)
+static void test_32_services_fit_into_a_record_or_degrade_to_a_plain_election(void **)
 {
-    (void)state;
     for (uint8_t dead = 8; dead <= UNHEARD_MAX; dead += 8) {
         struct world *world = start(
             (struct cluster_config){.node_count = (uint8_t)(3 + dead), .vip_count = VIPS_MAX});
@@ -413,10 +395,9 @@ static void expect_rest(struct world *world)
     assert_int_equal(world->changes, 0);
 }
 
-static void test_containers_that_come_and_go_never_cause_two_holders(void **state)
+static void test_containers_that_come_and_go_never_cause_two_holders(void **)
 {
     static const uint64_t pauses_ns[] = {0, 0, NS_PER_MS / 10, NS_PER_MS, T_NS / 4, T_NS, 3 * T_NS};
-    (void)state;
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
         struct world *world = start((struct cluster_config){.mode = seed % 4 == 0, .seed = seed});
         for (unsigned i = 0; i < 200; i++) {
@@ -428,9 +409,8 @@ static void test_containers_that_come_and_go_never_cause_two_holders(void **stat
     }
 }
 
-static void test_the_nodes_agree_again_after_loss_and_partitions(void **state)
+static void test_the_nodes_agree_again_after_loss_and_partitions(void **)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
         struct world *world = start((struct cluster_config){.seed = seed});
         cluster_loss(world->cluster, 20);
@@ -450,7 +430,7 @@ static void test_the_nodes_agree_again_after_loss_and_partitions(void **state)
 }
 
 /* Node 0 has forgotten in a restart that service 2 had the address first [SPEC R132, R138]. */
-static void test_of_two_incumbents_the_ready_one_gets_a_vacant_address(void **state)
+static void test_of_two_incumbents_the_ready_one_gets_a_vacant_address(void **)
 {
     const struct cluster_config config = {.node_count = 2,
                                           .vip_count = 1,
@@ -459,7 +439,6 @@ static void test_of_two_incumbents_the_ready_one_gets_a_vacant_address(void **st
                                           .priority = {100, 100},
                                           .seed = 1};
     struct cluster *cluster = cluster_new(&config);
-    (void)state;
     cluster_start(cluster, 0);
     cluster_start(cluster, 1);
     cluster_set_container(cluster, 1, 0, 2, CONTAINER_HEALTHY);
@@ -477,9 +456,8 @@ static void test_of_two_incumbents_the_ready_one_gets_a_vacant_address(void **st
     cluster_free(cluster);
 }
 
-static void test_a_service_without_a_majority_keeps_no_other_waiting(void **state)
+static void test_a_service_without_a_majority_keeps_no_other_waiting(void **)
 {
-    (void)state;
     const struct cluster_config config = {.node_count = 4,
                                           .vip_count = 1,
                                           .pooled = 1,
@@ -505,9 +483,8 @@ static void test_a_service_without_a_majority_keeps_no_other_waiting(void **stat
 }
 
 /* The successor declares the holder dead first, so other nodes briefly see two incumbents. */
-static void test_an_incumbent_returns_although_the_stand_in_was_heard_before_its_death(void **state)
+static void test_an_incumbent_returns_although_the_stand_in_was_heard_before_its_death(void **)
 {
-    (void)state;
     for (int is_old = 0; is_old <= 1; is_old++) {
         const uint32_t incumbent = is_old ? OLD : NEW;
         struct world *world = start((struct cluster_config){0});
@@ -525,10 +502,9 @@ static void test_an_incumbent_returns_although_the_stand_in_was_heard_before_its
     }
 }
 
-static void test_a_stand_in_that_has_made_way_is_not_remembered(void **state)
+static void test_a_stand_in_that_has_made_way_is_not_remembered(void **)
 {
     struct world *world = start((struct cluster_config){.node_count = 2});
-    (void)state;
     run(world, 1, NEW);
     expect(world, START_NS, ON(1));
     run(world, 0, OLD);
@@ -554,9 +530,8 @@ static void configure_role(void *arg, uint8_t self, struct core_config *config)
     config->checks[0] = (struct core_check){.rise = 1, .fall = 1, .vips = 1};
 }
 
-static void test_an_incumbent_on_a_node_without_the_role_keeps_no_address_vacant(void **state)
+static void test_an_incumbent_on_a_node_without_the_role_keeps_no_address_vacant(void **)
 {
-    (void)state;
     struct world *world = start((struct cluster_config){.configure = configure_role});
     for (uint8_t node = 0; node < NODES; node++) {
         cluster_check(world->cluster, node, true);

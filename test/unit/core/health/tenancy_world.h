@@ -37,10 +37,8 @@ struct world {
     uint64_t random;
 };
 
-static inline void configure(void *arg, uint8_t self, struct core_config *config)
+static inline void configure(void *, uint8_t, struct core_config *config)
 {
-    (void)arg;
-    (void)self;
     for (uint8_t vip = 0; vip < config->vip_count; vip++) {
         config->vips[vip].is_pooled = true;
     }

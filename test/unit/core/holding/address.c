@@ -28,9 +28,8 @@ static struct core *adding_beside_a_standby(void)
     return core;
 }
 
-static void test_an_address_that_comes_after_its_release_is_not_held(void **unused)
+static void test_an_address_that_comes_after_its_release_is_not_held(void **)
 {
-    (void)unused;
     struct core *core = adding_core();
     step(core, 1000, (struct event){.type = EVENT_STOP});
     assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
@@ -45,9 +44,8 @@ static void test_an_address_that_comes_after_its_release_is_not_held(void **unus
     free(core);
 }
 
-static void test_a_refusal_that_comes_after_the_release_is_no_fault(void **unused)
+static void test_a_refusal_that_comes_after_the_release_is_no_fault(void **)
 {
-    (void)unused;
     struct core *core = adding_core();
     step(core, 1000, (struct event){.type = EVENT_STOP});
     kernel_says(core, ADDRESS_ADD_FAILED, 1);
@@ -57,9 +55,8 @@ static void test_a_refusal_that_comes_after_the_release_is_no_fault(void **unuse
 }
 
 /* Of what another program removed a part may be there still, and clients may reach it. */
-static void test_what_could_not_be_put_back_is_being_released_until_nothing_is_there(void **unused)
+static void test_what_could_not_be_put_back_is_being_released_until_nothing_is_there(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     kernel_says(core, ADDRESS_LOST_FOREIGN, 0);
@@ -72,9 +69,8 @@ static void test_what_could_not_be_put_back_is_being_released_until_nothing_is_t
     free(core);
 }
 
-static void test_a_stop_while_it_releases_releases_once(void **unused)
+static void test_a_stop_while_it_releases_releases_once(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = false}});
@@ -91,9 +87,8 @@ static void test_a_stop_while_it_releases_releases_once(void **unused)
     free(core);
 }
 
-static void test_who_owns_the_address_already_is_told_from_a_kernel_that_refuses(void **unused)
+static void test_who_owns_the_address_already_is_told_from_a_kernel_that_refuses(void **)
 {
-    (void)unused;
     const struct {
         int32_t error;
         enum reason reason;
@@ -112,9 +107,8 @@ static void test_who_owns_the_address_already_is_told_from_a_kernel_that_refuses
 
 /* Of an addition that failed a part may be there, because the keeper's removal of it failed, too:
  * the others hear of a fault only when nothing is. */
-static void test_a_fault_is_told_when_the_kernel_has_confirmed_that_nothing_is_there(void **unused)
+static void test_a_fault_is_told_when_the_kernel_has_confirmed_that_nothing_is_there(void **)
 {
-    (void)unused;
     struct core *core = adding_core();
     kernel_says(core, ADDRESS_ADD_FAILED, 1);
     assert_int_equal(count(ACTION_ADDRESS_REMOVE), 1);
@@ -135,9 +129,8 @@ static void test_a_fault_is_told_when_the_kernel_has_confirmed_that_nothing_is_t
     free(core);
 }
 
-static void test_an_interface_that_goes_while_it_adds_is_a_fault_until_all_is_removed(void **unused)
+static void test_an_interface_that_goes_while_it_adds_is_a_fault_until_all_is_removed(void **)
 {
-    (void)unused;
     struct core *core = adding_core();
     kernel_says(core, ADDRESS_LOST_LINK, 0);
     assert_int_equal(core->arbiters[0].state, VIP_FAULT);
@@ -150,9 +143,8 @@ static void test_an_interface_that_goes_while_it_adds_is_a_fault_until_all_is_re
 }
 
 /* The first order to add and each removal are repeated or given up after one detection time. */
-static void test_a_kernel_that_does_not_answer_is_a_fault_and_is_asked_again(void **unused)
+static void test_a_kernel_that_does_not_answer_is_a_fault_and_is_asked_again(void **)
 {
-    (void)unused;
     struct core *core = adding_beside_a_standby();
     tick(core, DETECTION_NS - 1 - mono_elapsed(core->now, core->arbiters[0].requested_at));
     assert_int_equal(core->arbiters[0].state, VIP_CLAIMING);
@@ -174,9 +166,8 @@ static void test_a_kernel_that_does_not_answer_is_a_fault_and_is_asked_again(voi
     free(core);
 }
 
-static void test_a_deadline_that_the_keeper_saw_first_is_believed(void **unused)
+static void test_a_deadline_that_the_keeper_saw_first_is_believed(void **)
 {
-    (void)unused;
     const struct {
         bool mute;
         enum reason reason;
@@ -202,9 +193,8 @@ static void test_a_deadline_that_the_keeper_saw_first_is_believed(void **unused)
     }
 }
 
-static void test_a_deadline_that_passed_releases_nothing_that_the_kernel_keeps(void **unused)
+static void test_a_deadline_that_passed_releases_nothing_that_the_kernel_keeps(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     kernel_says(core, ADDRESS_LOST_DEADLINE, 0);
@@ -221,9 +211,8 @@ static void test_a_deadline_that_passed_releases_nothing_that_the_kernel_keeps(v
     free(core);
 }
 
-static void test_a_deadline_that_passed_before_the_kernel_added_ends_the_claim(void **unused)
+static void test_a_deadline_that_passed_before_the_kernel_added_ends_the_claim(void **)
 {
-    (void)unused;
     struct core *core = adding_core();
     kernel_says(core, ADDRESS_LOST_DEADLINE, 0);
     /* The keeper may read the addition after that: it is not released before the kernel says so. */
@@ -239,9 +228,8 @@ static void test_a_deadline_that_passed_before_the_kernel_added_ends_the_claim(v
 
 /* A node that was not scheduled reads that it has the address, and then that its keeper took it
  * away: somebody else holds the VIP by now, and must not hear of a rival. */
-static void test_an_address_that_is_told_of_after_its_deadline_is_never_held(void **unused)
+static void test_an_address_that_is_told_of_after_its_deadline_is_never_held(void **)
 {
-    (void)unused;
     struct core *core = adding_beside_a_standby();
     uint64_t late_ns = mono_elapsed(core->arbiters[0].until, core->now);
     struct event event = {.type = EVENT_ADDRESS, .address = {.vip = 0, .change = ADDRESS_ADDED}};
@@ -261,9 +249,8 @@ static void test_an_address_that_is_told_of_after_its_deadline_is_never_held(voi
 }
 
 /* The same node, if its heartbeat goes out before it reads anything. */
-static void test_a_late_heartbeat_extends_no_deadline_that_has_passed(void **unused)
+static void test_a_late_heartbeat_extends_no_deadline_that_has_passed(void **)
 {
-    (void)unused;
     struct core *core = adding_beside_a_standby();
     uint64_t late_ns = mono_elapsed(core->arbiters[0].until, core->now);
     step(core, late_ns, (struct event){.type = EVENT_BEAT});
@@ -275,10 +262,8 @@ static void test_a_late_heartbeat_extends_no_deadline_that_has_passed(void **unu
 }
 
 /* What was ordered and not confirmed may be there: a removal that fails leaves it there. */
-static void test_a_removal_that_fails_is_repeated_though_the_address_was_not_confirmed(
-    void **unused)
+static void test_a_removal_that_fails_is_repeated_though_the_address_was_not_confirmed(void **)
 {
-    (void)unused;
     struct core *core = adding_core();
     step(core, 1000, (struct event){.type = EVENT_STOP});
     for (unsigned i = 0; i < 5; i++) {
@@ -299,9 +284,8 @@ static void test_a_removal_that_fails_is_repeated_though_the_address_was_not_con
 }
 
 /* The others may take over then: a moment more would be a moment of two holders [SPEC R64]. */
-static void test_the_keeper_may_keep_an_address_for_one_detection_after_a_heartbeat(void **unused)
+static void test_the_keeper_may_keep_an_address_for_one_detection_after_a_heartbeat(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     tick(core, mono_elapsed(core->beat.next, core->now));
@@ -315,9 +299,8 @@ static void test_the_keeper_may_keep_an_address_for_one_detection_after_a_heartb
     free(core);
 }
 
-static void test_a_deadline_that_passes_during_a_restore_starts_no_back_off(void **unused)
+static void test_a_deadline_that_passes_during_a_restore_starts_no_back_off(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     kernel_says(core, ADDRESS_LOST_FOREIGN, 0);

@@ -20,9 +20,8 @@ static struct core *mute_holder(void)
     return core;
 }
 
-static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(void **unused)
+static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(void **)
 {
-    (void)unused;
     struct core *core = mute_holder();
     own_compose(core);
     assert_int_equal(core->draft.vips[0].ready, VIP_READY_NO);
@@ -38,9 +37,8 @@ static void test_who_cannot_be_heard_lets_the_deadline_pass_if_somebody_lives(vo
 
 /* Its address may be back. A mere reply would reach the peer and say "not ready", and the holder
  * would then yield to that peer's claim [SPEC R64]. */
-static void test_a_mute_holder_replies_with_a_heartbeat(void **unused)
+static void test_a_mute_holder_replies_with_a_heartbeat(void **)
 {
-    (void)unused;
     struct core *core = mute_holder();
     struct record other = record_of(1, 2, VIP_STANDBY);
     say_own(core, 1, &other)->probe.id = 1;
@@ -57,10 +55,8 @@ static void test_a_mute_holder_replies_with_a_heartbeat(void **unused)
 
 /* As with the later VIPs of a group, for which no other node is ready. The news that the interface
  * is down, and so the true reason, may come just after the heartbeat that failed. */
-static void test_who_cannot_be_heard_and_has_no_successor_keeps_the_vip_until_it_has_one(
-    void **unused)
+static void test_who_cannot_be_heard_and_has_no_successor_keeps_the_vip_until_it_has_one(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     struct record other = record_of(1, 1, VIP_STANDBY);
@@ -79,9 +75,8 @@ static void test_who_cannot_be_heard_and_has_no_successor_keeps_the_vip_until_it
 
 /* The keeper gets no deadline of a heartbeat that could not be sent: the node must not say that it
  * holds the VIP for longer than the keeper lets it [SPEC R37, R64]. */
-static void test_a_heartbeat_that_could_not_be_sent_extends_no_deadline(void **unused)
+static void test_a_heartbeat_that_could_not_be_sent_extends_no_deadline(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     struct record other = record_of(1, 1, VIP_STANDBY);
@@ -96,9 +91,8 @@ static void test_a_heartbeat_that_could_not_be_sent_extends_no_deadline(void **u
     free(core);
 }
 
-static void test_who_cannot_be_heard_and_is_alone_keeps_its_address(void **unused)
+static void test_who_cannot_be_heard_and_is_alone_keeps_its_address(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     step(core, 1000, (struct event){.type = EVENT_MUTE, .mute.mute = true});
@@ -130,17 +124,15 @@ static void wake_after_probes(uint64_t pause_ns)
     free(core);
 }
 
-static void test_what_waits_in_the_sockets_is_read_before_a_vip_is_taken(void **unused)
+static void test_what_waits_in_the_sockets_is_read_before_a_vip_is_taken(void **)
 {
-    (void)unused;
     wake_after_probes(NS_PER_S);
     wake_after_probes(40 * NS_PER_MS); /* too brief to count as a stall */
 }
 
 /* Its address is gone, say: another node may hold, and it would not hear of it. */
-static void test_who_cannot_be_heard_asks_the_wire_before_it_claims(void **unused)
+static void test_who_cannot_be_heard_asks_the_wire_before_it_claims(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     core->peer_heard = true;
     core->arbiters[0].ever_held = true;
@@ -161,9 +153,8 @@ static void test_who_cannot_be_heard_asks_the_wire_before_it_claims(void **unuse
 
 /* Its own address is gone, so the holder seems dead. Its next slow beat would show that too late.
  */
-static void test_a_standby_learns_that_it_cannot_be_heard_before_it_takes_over(void **unused)
+static void test_a_standby_learns_that_it_cannot_be_heard_before_it_takes_over(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record holder = record_of(1, 1, VIP_HOLDING);
     holder.vips[0].priority = UINT8_MAX;
@@ -184,9 +175,8 @@ static void test_a_standby_learns_that_it_cannot_be_heard_before_it_takes_over(v
     free(core);
 }
 
-static void test_a_removal_that_fails_is_repeated_in_fault_too(void **unused)
+static void test_a_removal_that_fails_is_repeated_in_fault_too(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     struct event conflict = {.type = EVENT_ADDRESS,
@@ -212,9 +202,8 @@ static void test_a_removal_that_fails_is_repeated_in_fault_too(void **unused)
     free(core);
 }
 
-static void test_a_full_list_of_unheard_nodes_that_does_not_name_me_says_nothing(void **unused)
+static void test_a_full_list_of_unheard_nodes_that_does_not_name_me_says_nothing(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_STANDBY);
     other.unheard_count = 1;
@@ -239,9 +228,8 @@ static void test_a_full_list_of_unheard_nodes_that_does_not_name_me_says_nothing
     free(core);
 }
 
-static void test_live_nodes_that_are_not_heard_are_always_named(void **unused)
+static void test_live_nodes_that_are_not_heard_are_always_named(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(NODES - 1, 1, VIP_STANDBY);
     other.next_ms = 60000;
@@ -259,9 +247,8 @@ static void test_live_nodes_that_are_not_heard_are_always_named(void **unused)
     free(core);
 }
 
-static void test_an_echo_is_passed_on_once_and_only_if_the_ask_was(void **unused)
+static void test_an_echo_is_passed_on_once_and_only_if_the_ask_was(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record challenger = record_of(1, 1, VIP_STANDBY);
     struct record target = record_of(2, 1, VIP_STANDBY);
@@ -296,9 +283,8 @@ static void test_an_echo_is_passed_on_once_and_only_if_the_ask_was(void **unused
     free(core);
 }
 
-static void test_a_dead_node_rises_with_an_answer_not_with_a_datagram_held_back(void **unused)
+static void test_a_dead_node_rises_with_an_answer_not_with_a_datagram_held_back(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_HOLDING);
     hear(core, 1, &other);
@@ -320,9 +306,8 @@ static void test_a_dead_node_rises_with_an_answer_not_with_a_datagram_held_back(
     free(core);
 }
 
-static void test_putting_back_is_not_told_a_thousand_times(void **unused)
+static void test_putting_back_is_not_told_a_thousand_times(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     unsigned adds = 0;
@@ -346,9 +331,8 @@ static void test_putting_back_is_not_told_a_thousand_times(void **unused)
 }
 
 /* The vector of the paper's appendix has 15 bytes; this one is of the reference code, 8 bytes. */
-static void test_the_generator_is_siphash(void **unused)
+static void test_the_generator_is_siphash(void **)
 {
-    (void)unused;
     const uint64_t key[2] = {UINT64_C(0x0706050403020100), UINT64_C(0x0f0e0d0c0b0a0908)};
     assert_true(random_siphash(key, UINT64_C(0x0706050403020100)) == UINT64_C(0x93f5f5799a932462));
 }
@@ -363,13 +347,12 @@ static enum reason reason_of(enum change_type type)
     return REASON_NONE;
 }
 
-static void test_a_last_will_moves_the_vip_in_that_very_step(void **state)
+static void test_a_last_will_moves_the_vip_in_that_very_step(void **)
 {
     struct core *core = new_core();
     struct record record = record_of(1, 5, VIP_HOLDING);
     struct record will;
 
-    (void)state;
     record.vips[0].priority = 255;
     hear(core, 1, &record);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 0);
@@ -392,14 +375,13 @@ static void test_a_last_will_moves_the_vip_in_that_very_step(void **state)
     free(core);
 }
 
-static void test_a_last_will_of_another_incarnation_changes_nothing(void **state)
+static void test_a_last_will_of_another_incarnation_changes_nothing(void **)
 {
     struct core *core = new_core();
     struct record record = record_of(1, 5, VIP_HOLDING);
     struct message_in *message = calloc(1, sizeof *message);
     struct record will;
 
-    (void)state;
     assert_non_null(message);
     record.vips[0].priority = 255;
     hear(core, 1, &record);
@@ -417,9 +399,8 @@ static void test_a_last_will_of_another_incarnation_changes_nothing(void **state
     free(core);
 }
 
-static void test_the_fault_ends_when_the_host_that_answered_is_heard_as_the_holder(void **unused)
+static void test_the_fault_ends_when_the_host_that_answered_is_heard_as_the_holder(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     core->arbiters[0].ever_held = false;
     while (core->arbiters[0].probe_rounds == 0) {

@@ -29,9 +29,8 @@ static void hand_over(struct core *core, uint64_t seq)
     assert_int_equal(core->arbiters[0].released_to, 1);
 }
 
-static void test_what_the_successor_does_not_take_is_taken_back(void **unused)
+static void test_what_the_successor_does_not_take_is_taken_back(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);
@@ -46,9 +45,8 @@ static void test_what_the_successor_does_not_take_is_taken_back(void **unused)
 
 /* Ten seconds, twenty, forty: whoever never takes what it claims must not cost an outage each time
  * that the back-off is over. It is a new beginning when it has taken it once [SPEC R3, R65]. */
-static void test_the_back_off_of_a_successor_doubles_until_it_takes_the_vip(void **unused)
+static void test_the_back_off_of_a_successor_doubles_until_it_takes_the_vip(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     uint64_t seq = 1;
@@ -72,9 +70,8 @@ static void test_the_back_off_of_a_successor_doubles_until_it_takes_the_vip(void
 }
 
 /* It was late, and has it now: a claim against it would move the VIP without need [SPEC R65]. */
-static void test_a_successor_that_took_it_late_keeps_it(void **unused)
+static void test_a_successor_that_took_it_late_keeps_it(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);
@@ -90,9 +87,8 @@ static void test_a_successor_that_took_it_late_keeps_it(void **unused)
 }
 
 /* Sockets are drained before a timer: what was due must not be lost by that. */
-static void test_the_successor_is_judged_though_a_datagram_comes_first(void **unused)
+static void test_the_successor_is_judged_though_a_datagram_comes_first(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);
@@ -105,9 +101,8 @@ static void test_the_successor_is_judged_though_a_datagram_comes_first(void **un
     free(core);
 }
 
-static void test_preempt_delay_ends_though_a_datagram_comes_first(void **unused)
+static void test_preempt_delay_ends_though_a_datagram_comes_first(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.vips[0].preempt_delay_ns = 10 * NS_PER_S;
     struct core *core = start_core(&config);
@@ -131,9 +126,8 @@ static void test_preempt_delay_ends_though_a_datagram_comes_first(void **unused)
     free(core);
 }
 
-static void test_after_the_back_off_a_claim_has_a_reason_of_its_own(void **unused)
+static void test_after_the_back_off_a_claim_has_a_reason_of_its_own(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);
@@ -173,9 +167,8 @@ static enum reason reason_of_holder(void)
 }
 
 /* As a bystander tells it. */
-static void test_why_there_is_another_holder_is_said(void **unused)
+static void test_why_there_is_another_holder_is_said(void **)
 {
-    (void)unused;
     enum end {
         LEAVES,
         ENDS,
@@ -204,9 +197,8 @@ static void test_why_there_is_another_holder_is_said(void **unused)
 
 /* Its kernel may have added the address, and it was not scheduled since: until it says otherwise,
  * or its keeper's deadline is over, somebody better does not add it, too. */
-static void test_another_claimant_is_waited_for_until_its_deadline(void **unused)
+static void test_another_claimant_is_waited_for_until_its_deadline(void **)
 {
-    (void)unused;
     for (unsigned answers = 0; answers < 2; answers++) {
         struct core *core = new_core();
         struct record other = record_of(1, 1, VIP_CLAIMING);
@@ -230,9 +222,8 @@ static void test_another_claimant_is_waited_for_until_its_deadline(void **unused
 }
 
 /* A record with the flag leaving of a node that said that it holds: it has released it. */
-static void test_the_place_of_a_holder_that_leaves_is_taken_at_once(void **unused)
+static void test_the_place_of_a_holder_that_leaves_is_taken_at_once(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record holder = preferred(1, VIP_HOLDING);
     hear(core, 1, &holder);
@@ -247,9 +238,8 @@ static void test_the_place_of_a_holder_that_leaves_is_taken_at_once(void **unuse
 }
 
 /* fail_open is off, and nobody else is there. */
-static void test_who_is_unfit_gives_it_up_though_nobody_can_take_it(void **unused)
+static void test_who_is_unfit_gives_it_up_though_nobody_can_take_it(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.fail_open = false;
     config.check_count = 1;
@@ -279,9 +269,8 @@ static void assert_waits_a_detection(struct core *core)
     free(core);
 }
 
-static void test_the_wait_for_another_claimant_begins_when_the_holder_is_gone(void **unused)
+static void test_the_wait_for_another_claimant_begins_when_the_holder_is_gone(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record holder = record_of(1, 1, VIP_HOLDING);
     struct record other = record_of(2, 1, VIP_CLAIMING);
@@ -303,9 +292,8 @@ static void test_the_wait_for_another_claimant_begins_when_the_holder_is_gone(vo
     assert_waits_a_detection(core);
 }
 
-static void test_the_wait_for_another_claimant_begins_when_it_is_heard_of(void **unused)
+static void test_the_wait_for_another_claimant_begins_when_it_is_heard_of(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record first = record_of(1, 1, VIP_CLAIMING);
     struct record second = record_of(2, 1, VIP_CLAIMING);
@@ -322,9 +310,8 @@ static void test_the_wait_for_another_claimant_begins_when_it_is_heard_of(void *
 
 /* The keeper of the other one goes by its own interval, which is twice that of this node: only then
  * is gone what its kernel may have added since [SPEC R3, R64]. */
-static void test_another_claimant_is_waited_for_by_its_own_interval(void **unused)
+static void test_another_claimant_is_waited_for_by_its_own_interval(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_CLAIMING);
     other.vips[0].priority = 1;
@@ -338,9 +325,8 @@ static void test_another_claimant_is_waited_for_by_its_own_interval(void **unuse
     free(core);
 }
 
-static void test_a_successor_is_given_its_own_detection_time(void **unused)
+static void test_a_successor_is_given_its_own_detection_time(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record claimant = preferred(1, VIP_CLAIMING);
     claimant.interval_ms *= 2;
@@ -357,9 +343,8 @@ static void test_a_successor_is_given_its_own_detection_time(void **unused)
 }
 
 /* Its kernel may refuse for a while. */
-static void test_who_is_releasing_it_has_it_still(void **unused)
+static void test_who_is_releasing_it_has_it_still(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record holder = record_of(1, 1, VIP_RELEASING);
     hear(core, 1, &holder);
@@ -373,9 +358,8 @@ static void test_who_is_releasing_it_has_it_still(void **unused)
 }
 
 /* The others count from the last heartbeat, which may be almost T older than the deadline. */
-static void test_a_heartbeat_goes_with_the_addition(void **unused)
+static void test_a_heartbeat_goes_with_the_addition(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_HOLDING);
     hear(core, 1, &other);
@@ -387,13 +371,12 @@ static void test_a_heartbeat_goes_with_the_addition(void **unused)
     free(core);
 }
 
-static void test_a_holder_without_the_role_releases_even_to_a_deaf_claimant(void **unused)
+static void test_a_holder_without_the_role_releases_even_to_a_deaf_claimant(void **)
 {
     struct core_config config = default_config();
     struct record third = record_of(2, 1, VIP_STANDBY);
     struct record deaf = record_of(1, 1, VIP_CLAIMING);
 
-    (void)unused;
     config.check_count = 1;
     config.checks[0] = (struct core_check){.rise = 1, .fall = 1, .is_general = true};
     config.first_result_ns = NS_PER_S;
@@ -417,9 +400,8 @@ static void test_a_holder_without_the_role_releases_even_to_a_deaf_claimant(void
 }
 
 /* A node of an open cluster counts as ready while it waits for its peers [SPEC J10, R65]. */
-static void test_a_successor_that_was_slow_to_claim_waits_for_no_back_off(void **unused)
+static void test_a_successor_that_was_slow_to_claim_waits_for_no_back_off(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     struct record successor = preferred(1, VIP_STANDBY);
@@ -436,9 +418,8 @@ static void test_a_successor_that_was_slow_to_claim_waits_for_no_back_off(void *
     free(core);
 }
 
-static void test_a_successor_that_has_restarted_waits_for_no_back_off(void **unused)
+static void test_a_successor_that_has_restarted_waits_for_no_back_off(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);
@@ -455,9 +436,8 @@ static void test_a_successor_that_has_restarted_waits_for_no_back_off(void **unu
     free(core);
 }
 
-static void test_a_back_off_ends_once_for_each_drain_of_the_holder(void **unused)
+static void test_a_back_off_ends_once_for_each_drain_of_the_holder(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);
@@ -483,9 +463,8 @@ static void test_a_back_off_ends_once_for_each_drain_of_the_holder(void **unused
     free(core);
 }
 
-static void test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted(void **unused)
+static void test_a_back_off_ends_when_the_successor_is_heard_to_have_restarted(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);
@@ -529,16 +508,14 @@ static void expect_two_attempts(struct core *core)
     free(core);
 }
 
-static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **unused)
+static void test_an_unhealthy_holder_tries_twice_before_it_backs_off(void **)
 {
-    (void)unused;
     expect_two_attempts(holder_with_a_check(false));
     expect_two_attempts(holder_with_a_check(true));
 }
 
-static void test_a_back_off_ends_when_the_service_of_a_drained_holder_fails(void **unused)
+static void test_a_back_off_ends_when_the_service_of_a_drained_holder_fails(void **)
 {
-    (void)unused;
     struct core *core = holder_with_a_check(true);
     hand_over(core, 1);
     tick(core, DETECTION_NS);
@@ -548,9 +525,8 @@ static void test_a_back_off_ends_when_the_service_of_a_drained_holder_fails(void
     free(core);
 }
 
-static void test_a_back_off_ends_when_a_third_node_has_finished_its_release(void **unused)
+static void test_a_back_off_ends_when_a_third_node_has_finished_its_release(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);
@@ -568,9 +544,8 @@ static void test_a_back_off_ends_when_a_third_node_has_finished_its_release(void
     free(core);
 }
 
-static void test_a_successor_is_not_blamed_for_its_wait_for_another_claim(void **unused)
+static void test_a_successor_is_not_blamed_for_its_wait_for_another_claim(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hand_over(core, 1);

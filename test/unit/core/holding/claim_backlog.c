@@ -45,9 +45,8 @@ static struct record hand_over(struct core *core)
     return other;
 }
 
-static void test_a_stall_takes_nothing_back_from_a_successor(void **unused)
+static void test_a_stall_takes_nothing_back_from_a_successor(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = hand_over(core);
     wake_beside_holder(core, &other);
@@ -55,9 +54,8 @@ static void test_a_stall_takes_nothing_back_from_a_successor(void **unused)
     free(core);
 }
 
-static void test_a_stall_does_not_end_the_wait_for_another_claimant(void **unused)
+static void test_a_stall_does_not_end_the_wait_for_another_claimant(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_CLAIMING);
     other.vips[0].priority = 1;
@@ -66,9 +64,8 @@ static void test_a_stall_does_not_end_the_wait_for_another_claimant(void **unuse
     free(core);
 }
 
-static void test_a_release_that_lay_in_the_socket_may_have_been_taken_back(void **unused)
+static void test_a_release_that_lay_in_the_socket_may_have_been_taken_back(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_HOLDING);
     hear(core, 1, &other);
@@ -77,9 +74,8 @@ static void test_a_release_that_lay_in_the_socket_may_have_been_taken_back(void 
     free(core);
 }
 
-static void test_a_claim_goes_on_as_soon_as_the_sockets_are_empty(void **unused)
+static void test_a_claim_goes_on_as_soon_as_the_sockets_are_empty(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_HOLDING);
     hear(core, 1, &other);
@@ -92,9 +88,8 @@ static void test_a_claim_goes_on_as_soon_as_the_sockets_are_empty(void **unused)
     free(core);
 }
 
-static void test_further_datagrams_do_not_postpone_a_claim(void **unused)
+static void test_further_datagrams_do_not_postpone_a_claim(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_HOLDING);
     hear(core, 1, &other);
@@ -109,9 +104,8 @@ static void test_further_datagrams_do_not_postpone_a_claim(void **unused)
     free(core);
 }
 
-static void test_a_busy_node_takes_nothing_back_from_a_successor(void **unused)
+static void test_a_busy_node_takes_nothing_back_from_a_successor(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = hand_over(core);
     lag_beside_holder(core, &other);
@@ -119,9 +113,8 @@ static void test_a_busy_node_takes_nothing_back_from_a_successor(void **unused)
     free(core);
 }
 
-static void test_a_busy_node_keeps_waiting_for_another_claimant(void **unused)
+static void test_a_busy_node_keeps_waiting_for_another_claimant(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_CLAIMING);
     other.vips[0].priority = 1;

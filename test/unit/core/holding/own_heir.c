@@ -64,9 +64,8 @@ static void report(struct core *core, struct record *record, enum vip_state stat
     hear(core, 1, record);
 }
 
-static void test_the_heir_keeps_the_vip(void **unused)
+static void test_the_heir_keeps_the_vip(void **)
 {
-    (void)unused;
     const struct core_config config = without_preemption();
     struct record record = occupant();
     struct core *core = beside_keepalived(&config, &record);
@@ -84,9 +83,8 @@ static void test_the_heir_keeps_the_vip(void **unused)
 }
 
 /* keepalived may remove the address long after its advertisement, or send none. */
-static void test_the_wait_starts_again_when_the_heir_reports_the_address_gone(void **unused)
+static void test_the_wait_starts_again_when_the_heir_reports_the_address_gone(void **)
 {
-    (void)unused;
     const struct core_config config = without_preemption();
     struct record record = occupant();
     struct core *core = beside_keepalived(&config, &record);
@@ -99,15 +97,13 @@ static void test_the_wait_starts_again_when_the_heir_reports_the_address_gone(vo
     free(core);
 }
 
-static void test_an_heir_that_does_not_claim_costs_less_than_a_second(void **unused)
+static void test_an_heir_that_does_not_claim_costs_less_than_a_second(void **)
 {
-    (void)unused;
     assert_in_range(wait_ms(without_preemption(), occupant()), 700, 999);
 }
 
-static void test_no_node_waits_for_a_drained_or_unhealthy_heir(void **unused)
+static void test_no_node_waits_for_a_drained_or_unhealthy_heir(void **)
 {
-    (void)unused;
     struct record record = occupant();
     record.flags |= RECORD_DRAINED;
     assert_in_range(wait_ms(without_preemption(), record), 0, 50);
@@ -118,17 +114,15 @@ static void test_no_node_waits_for_a_drained_or_unhealthy_heir(void **unused)
 }
 
 /* The fault of another VIP in the group makes the heir unhealthy until it has retried. */
-static void test_an_heir_without_a_failed_check_counts_as_healthy(void **unused)
+static void test_an_heir_without_a_failed_check_counts_as_healthy(void **)
 {
-    (void)unused;
     struct record record = occupant();
     record.vips[0].unhealthy = 1;
     assert_in_range(wait_ms(without_preemption(), record), 700, 999);
 }
 
-static void test_only_a_node_that_would_preempt_the_heir_does_not_wait(void **unused)
+static void test_only_a_node_that_would_preempt_the_heir_does_not_wait(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct record record = occupant();
     assert_in_range(wait_ms(config, record), 0, 50);
@@ -171,9 +165,8 @@ static void report_occupied(struct core *core, struct record *record)
     report_copy(core, record);
 }
 
-static void test_a_holder_yields_when_keepalived_takes_the_vip_back(void **unused)
+static void test_a_holder_yields_when_keepalived_takes_the_vip_back(void **)
 {
-    (void)unused;
     for (int has_added = 0; has_added < 2; has_added++) {
         struct record record = occupant();
         struct core *core = successor(&record);
@@ -188,9 +181,8 @@ static void test_a_holder_yields_when_keepalived_takes_the_vip_back(void **unuse
 }
 
 /* A static address that returns draws no clients, so they would be left without a server. */
-static void test_a_holder_yields_only_once_the_other_host_has_announced_the_vip(void **unused)
+static void test_a_holder_yields_only_once_the_other_host_has_announced_the_vip(void **)
 {
-    (void)unused;
     struct record record = occupant();
     struct core *core = successor(&record);
     kernel_says(core, ADDRESS_ADDED, 0);
@@ -203,9 +195,8 @@ static void test_a_holder_yields_only_once_the_other_host_has_announced_the_vip(
 }
 
 /* An IPv6 copy that has failed duplicate address detection stays reported, but answers no probe. */
-static void test_a_new_report_counts_once_if_announcements_cannot_be_recognised(void **unused)
+static void test_a_new_report_counts_once_if_announcements_cannot_be_recognised(void **)
 {
-    (void)unused;
     struct record record = occupant();
     struct core *core = successor(&record);
     core->config.vips[0].hides_announcer = true;
@@ -224,9 +215,8 @@ static void test_a_new_report_counts_once_if_announcements_cannot_be_recognised(
     free(core);
 }
 
-static void test_a_node_that_has_yielded_probes_after_the_other_node_is_gone(void **unused)
+static void test_a_node_that_has_yielded_probes_after_the_other_node_is_gone(void **)
 {
-    (void)unused;
     struct record record = occupant();
     struct core *core = successor(&record);
     kernel_says(core, ADDRESS_ADDED, 0);
@@ -246,9 +236,8 @@ static void test_a_node_that_has_yielded_probes_after_the_other_node_is_gone(voi
 }
 
 /* The claim precedes the death, because keepalived's host stops answering probes at once. */
-static void test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip(void **unused)
+static void test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip(void **)
 {
-    (void)unused;
     const struct core_config config = default_config();
     struct record record = occupant();
     struct core *core = beside_keepalived(&config, &record);
@@ -268,9 +257,8 @@ static void test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip(vo
     free(core);
 }
 
-static void test_a_holder_keeps_the_vip_after_a_migration_has_ended(void **unused)
+static void test_a_holder_keeps_the_vip_after_a_migration_has_ended(void **)
 {
-    (void)unused;
     struct record record = occupant();
     struct core *core = successor(&record);
     kernel_says(core, ADDRESS_ADDED, 0);
@@ -281,9 +269,8 @@ static void test_a_holder_keeps_the_vip_after_a_migration_has_ended(void **unuse
 }
 
 /* Nor does a stray copy that comes and goes beside the holder prolong that time. */
-static void test_a_holder_keeps_the_vip_ten_minutes_after_keepalived_has_gone(void **unused)
+static void test_a_holder_keeps_the_vip_ten_minutes_after_keepalived_has_gone(void **)
 {
-    (void)unused;
     struct record record = occupant();
     struct core *core = successor(&record);
     kernel_says(core, ADDRESS_ADDED, 0);

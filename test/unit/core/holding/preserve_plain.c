@@ -25,9 +25,8 @@ static void assert_relayed_move(const struct core *core)
     assert_int_equal(core->record.vips[0].preserved, 0);
 }
 
-static void test_by_default_preemption_and_a_stop_only_relay(void **unused)
+static void test_by_default_preemption_and_a_stop_only_relay(void **)
 {
-    (void)unused;
     struct core *core = default_holder(false);
     hear_peer(core, 1, VIP_CLAIMING, 0);
     assert_relayed_move(core);
@@ -41,9 +40,8 @@ static void test_by_default_preemption_and_a_stop_only_relay(void **unused)
     free(core);
 }
 
-static void test_by_default_only_tickle_resets_idle_clients_of_a_plain_move(void **unused)
+static void test_by_default_only_tickle_resets_idle_clients_of_a_plain_move(void **)
 {
-    (void)unused;
     struct core *core = default_holder(true);
     hear_peer(core, 1, VIP_CLAIMING, 0);
     assert_true(release_order().relays && !release_order().serves);
@@ -51,9 +49,8 @@ static void test_by_default_only_tickle_resets_idle_clients_of_a_plain_move(void
     free(core);
 }
 
-static void test_by_default_a_drain_only_relays(void **unused)
+static void test_by_default_a_drain_only_relays(void **)
 {
-    (void)unused;
     struct core *core = default_holder(false);
     drain(core);
     hear_peer(core, 1, VIP_CLAIMING, 0);
@@ -61,9 +58,8 @@ static void test_by_default_a_drain_only_relays(void **unused)
     free(core);
 }
 
-static void test_a_drain_keeps_connections_for_the_time_that_is_set(void **unused)
+static void test_a_drain_keeps_connections_for_the_time_that_is_set(void **)
 {
-    (void)unused;
     struct core *core = holder_with(keeping(5 * NS_PER_S, false));
     drain(core);
     after_move(core);
@@ -71,9 +67,8 @@ static void test_a_drain_keeps_connections_for_the_time_that_is_set(void **unuse
     free(core);
 }
 
-static void test_a_reload_that_removes_the_setting_ends_the_serving(void **unused)
+static void test_a_reload_that_removes_the_setting_ends_the_serving(void **)
 {
-    (void)unused;
     struct core *core = after_move(holder());
     struct core_config config = core->config;
     config.vips[0].keep_connections_unset = true;
@@ -83,9 +78,8 @@ static void test_a_reload_that_removes_the_setting_ends_the_serving(void **unuse
     free(core);
 }
 
-static void test_a_service_that_needs_the_vip_ends_the_serving_at_once(void **unused)
+static void test_a_service_that_needs_the_vip_ends_the_serving_at_once(void **)
 {
-    (void)unused;
     struct core *core = after_move(holder());
     const uint64_t seq = core->record.seq;
     REPORT(core, .needs_vip = true);

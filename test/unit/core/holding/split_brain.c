@@ -23,9 +23,8 @@ static void hear_state(struct core *core, uint64_t seq, enum vip_state state, ui
 }
 
 /* It was released to somebody else, whom its former holder took for the holder. */
-static void test_a_holder_announces_itself_when_a_node_has_released_it_to_anybody(void **unused)
+static void test_a_holder_announces_itself_when_a_node_has_released_it_to_anybody(void **)
 {
-    (void)unused;
     struct core *core = holder();
     hear_state(core, 1, VIP_STANDBY, ID_NONE);
     hear_state(core, 2, VIP_STANDBY, ID_NONE);
@@ -36,9 +35,8 @@ static void test_a_holder_announces_itself_when_a_node_has_released_it_to_anybod
 }
 
 /* The node may have claimed, held and released the VIP in the records that did not arrive. */
-static void test_a_holder_announces_itself_after_it_missed_records_of_a_release(void **unused)
+static void test_a_holder_announces_itself_after_it_missed_records_of_a_release(void **)
 {
-    (void)unused;
     struct core *core = holder();
     hear_state(core, 1, VIP_STANDBY, ID_NONE);
     hear_state(core, 11, VIP_STANDBY, ID_NONE);
@@ -51,9 +49,8 @@ static void test_a_holder_announces_itself_after_it_missed_records_of_a_release(
     free(core);
 }
 
-static void test_a_holder_announces_itself_again_when_the_name_goes(void **unused)
+static void test_a_holder_announces_itself_again_when_the_name_goes(void **)
 {
-    (void)unused;
     struct core *core = holder();
     hear_state(core, 1, VIP_STANDBY, 1000);
     hear_state(core, 2, VIP_STANDBY, 1000);
@@ -64,9 +61,8 @@ static void test_a_holder_announces_itself_again_when_the_name_goes(void **unuse
 }
 
 /* Whoever hears that has to tell the neighbours where the VIP is. */
-static void test_a_node_that_releases_to_nobody_says_so_for_two_slow_beats(void **unused)
+static void test_a_node_that_releases_to_nobody_says_so_for_two_slow_beats(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     step(core, 1000, (struct event){.type = EVENT_LINK, .link = {.vip = 0, .up = false}});
@@ -79,9 +75,8 @@ static void test_a_node_that_releases_to_nobody_says_so_for_two_slow_beats(void 
 }
 
 /* Before its records came it may have held the VIP where this node did not hear it. */
-static void test_a_holder_announces_itself_when_a_node_has_started_anew(void **unused)
+static void test_a_holder_announces_itself_when_a_node_has_started_anew(void **)
 {
-    (void)unused;
     struct core *core = holder();
     hear_state(core, 1, VIP_STANDBY, ID_NONE);
     hear_state(core, 2, VIP_STANDBY, ID_NONE);
@@ -102,9 +97,8 @@ static void test_a_holder_announces_itself_when_a_node_has_started_anew(void **u
 }
 
 /* It may have held the VIP behind a partition, until a reload took the VIP from its file. */
-static void test_a_holder_announces_itself_when_a_node_is_back_without_the_vip(void **unused)
+static void test_a_holder_announces_itself_when_a_node_is_back_without_the_vip(void **)
 {
-    (void)unused;
     struct core *core = holder();
     struct record record = record_of(1, 1, VIP_STANDBY);
     record.vip_count = 0;
@@ -115,9 +109,8 @@ static void test_a_holder_announces_itself_when_a_node_is_back_without_the_vip(v
 
 /* One that has restarted behind a partition is not known to the other, whose record names nobody.
  */
-static void test_a_holder_yields_after_4_t_to_a_lower_one_whatever_that_says(void **unused)
+static void test_a_holder_yields_after_4_t_to_a_lower_one_whatever_that_says(void **)
 {
-    (void)unused;
     struct core *core = holder();
     for (unsigned i = 1; i <= 5; i++) {
         assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
@@ -131,9 +124,8 @@ static void test_a_holder_yields_after_4_t_to_a_lower_one_whatever_that_says(voi
 }
 
 /* It is there no more than 4 T after it came: nothing is counted from an earlier one. */
-static void test_a_rival_that_goes_is_forgotten(void **unused)
+static void test_a_rival_that_goes_is_forgotten(void **)
 {
-    (void)unused;
     struct core *core = holder();
     for (unsigned i = 1; i <= 12; i++) {
         hear_state(core, i, i % 3 == 0 ? VIP_STANDBY : VIP_HOLDING, ID_NONE);
@@ -155,9 +147,8 @@ static bool is_shown(uint8_t peer, uint8_t node)
 }
 
 /* Neither has named the other one: they do not know yet that they do not hear each other. */
-static void test_two_that_want_the_same_vip_are_shown_to_each_other(void **unused)
+static void test_two_that_want_the_same_vip_are_shown_to_each_other(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record first = record_of(1, 1, VIP_HOLDING);
     struct record second = record_of(2, 1, VIP_STANDBY);
@@ -184,9 +175,8 @@ static void test_two_that_want_the_same_vip_are_shown_to_each_other(void **unuse
 
 /* A claimant that asks on sends a record with each question: what it says is not news [SPEC R13].
  */
-static void test_two_are_not_shown_to_each_other_with_every_record(void **unused)
+static void test_two_are_not_shown_to_each_other_with_every_record(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record first = record_of(1, 1, VIP_HOLDING);
     struct record second = record_of(2, 1, VIP_CLAIMING);
@@ -219,9 +209,8 @@ static void test_two_are_not_shown_to_each_other_with_every_record(void **unused
 }
 
 /* The node may have held the VIP unseen, and has no entry left in which to report its release. */
-static void test_a_holder_announces_itself_when_a_node_has_removed_the_vip(void **unused)
+static void test_a_holder_announces_itself_when_a_node_has_removed_the_vip(void **)
 {
-    (void)unused;
     struct core *core = holder();
     hear_state(core, 1, VIP_STANDBY, ID_NONE);
     struct record record = record_of(1, 2, VIP_STANDBY);
@@ -235,9 +224,8 @@ static void test_a_holder_announces_itself_when_a_node_has_removed_the_vip(void 
 }
 
 /* A preferred node resumes after a stall, and still reports the VIP that it has lost. */
-static void test_a_stale_record_is_no_change_of_holder(void **unused)
+static void test_a_stale_record_is_no_change_of_holder(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     const struct record successor = record_of(2, 1, VIP_HOLDING);
     hear(core, 2, &successor);
@@ -274,9 +262,8 @@ static struct core *holder_of_a_group(void)
 /* A node that has yielded a group's leading VIP claims it back, and
  * keeps the other VIPs meanwhile. Those have two holders until its claim is followed [SPEC R157].
  */
-static void test_a_holder_follows_a_claim_for_a_group_that_has_two_holders(void **unused)
+static void test_a_holder_follows_a_claim_for_a_group_that_has_two_holders(void **)
 {
-    (void)unused;
     struct core *core = holder_of_a_group();
     struct record peer = core->record;
     peer.node = core->config.nodes[1].id;

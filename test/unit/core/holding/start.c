@@ -8,9 +8,8 @@
 
 /* Three times, 50 ms apart, and an ear for as long: where nobody has held the VIP, nobody misses it
  * [SPEC R66]. */
-static void test_the_first_claim_of_all_asks_the_wire_and_nobody_else(void **unused)
+static void test_the_first_claim_of_all_asks_the_wire_and_nobody_else(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.node_count = 1;
     struct core *core = start_core(&config);
@@ -27,9 +26,8 @@ static void test_the_first_claim_of_all_asks_the_wire_and_nobody_else(void **unu
     free(core);
 }
 
-static void test_a_vip_that_a_peer_has_held_is_claimed_without_asking_the_wire(void **unused)
+static void test_a_vip_that_a_peer_has_held_is_claimed_without_asking_the_wire(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct core *core = serve_core(&config);
     core->arbiters[0].ever_held = false;
@@ -44,9 +42,8 @@ static void test_a_vip_that_a_peer_has_held_is_claimed_without_asking_the_wire(v
 }
 
 /* And tells whose MAC it was; peers are heard, so their keys are not to blame. */
-static void test_a_first_claim_that_somebody_answers_is_a_fault_until_nobody_does(void **unused)
+static void test_a_first_claim_that_somebody_answers_is_a_fault_until_nobody_does(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct core *core = serve_core(&config);
     core->arbiters[0].ever_held = false;
@@ -67,9 +64,8 @@ static void test_a_first_claim_that_somebody_answers_is_a_fault_until_nobody_doe
     free(core);
 }
 
-static void test_who_hears_none_of_its_peers_asks_the_wire_first(void **unused)
+static void test_who_hears_none_of_its_peers_asks_the_wire_first(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.node_count = 2;
     struct core *core = start_core(&config);
@@ -88,9 +84,8 @@ static void test_who_hears_none_of_its_peers_asks_the_wire_first(void **unused)
 
 /* A path may heal while it says hello, and somebody who holds the VIP may be behind it [SPEC R40].
  */
-static void test_a_hello_asks_until_its_end(void **unused)
+static void test_a_hello_asks_until_its_end(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct core *core = start_core(&config);
     struct mono began = core->now;
@@ -109,9 +104,8 @@ static void test_a_hello_asks_until_its_end(void **unused)
     free(core);
 }
 
-static void test_who_has_left_is_not_asked_in_a_hello(void **unused)
+static void test_who_has_left_is_not_asked_in_a_hello(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_STANDBY);
     hear(core, 1, &other);
@@ -128,9 +122,8 @@ static void test_who_has_left_is_not_asked_in_a_hello(void **unused)
 }
 
 /* Its interface came back in the middle of it: what was asked before may not have been heard. */
-static void test_a_vip_says_hello_anew_when_its_interface_comes_back_in_the_middle(void **unused)
+static void test_a_vip_says_hello_anew_when_its_interface_comes_back_in_the_middle(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.vip_count = 2;
     config.vips[1] = config.vips[0];
@@ -159,9 +152,8 @@ static void test_a_vip_says_hello_anew_when_its_interface_comes_back_in_the_midd
 }
 
 /* An interface that comes and goes all the time keeps nobody from what is on another one. */
-static void test_an_interface_that_flaps_keeps_no_other_vip_waiting(void **unused)
+static void test_an_interface_that_flaps_keeps_no_other_vip_waiting(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.vip_count = 2;
     config.vips[1] = config.vips[0];
@@ -206,9 +198,8 @@ static struct mono come_back_and_lose_the_holder(struct core *core, struct recor
 }
 
 /* The kernel sends the questions that it kept, the oldest first. */
-static void test_an_answer_that_leaves_the_holder_dead_ends_no_hello(void **unused)
+static void test_an_answer_that_leaves_the_holder_dead_ends_no_hello(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.node_count = 2;
     struct core *core = serve_core(&config);
@@ -226,9 +217,8 @@ static void test_an_answer_that_leaves_the_holder_dead_ends_no_hello(void **unus
 }
 
 /* The same for the hello of all VIPs, which does not wait for the kernel. */
-static void test_such_an_answer_ends_no_hello_after_a_stall_either(void **unused)
+static void test_such_an_answer_ends_no_hello_after_a_stall_either(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.node_count = 2;
     struct core *core = serve_core(&config);
@@ -248,9 +238,8 @@ static void test_such_an_answer_ends_no_hello_after_a_stall_either(void **unused
 }
 
 /* A relayed record is no news beside the direct one, so node 2 cannot vouch for the holder. */
-static void test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer(void **unused)
+static void test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record holder = record_of(1, 1, VIP_HOLDING);
     struct record third = record_of(2, 1, VIP_STANDBY);
@@ -268,9 +257,8 @@ static void test_a_hello_waits_for_a_node_that_is_heard_and_does_not_answer(void
     free(core);
 }
 
-static void test_a_hello_does_not_wait_for_a_node_that_has_fallen_silent(void **unused)
+static void test_a_hello_does_not_wait_for_a_node_that_has_fallen_silent(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record holder = record_of(1, 1, VIP_HOLDING);
     struct record third = record_of(2, 1, VIP_STANDBY);
@@ -285,9 +273,8 @@ static void test_a_hello_does_not_wait_for_a_node_that_has_fallen_silent(void **
 }
 
 /* Two on one interface. */
-static void test_vips_that_say_hello_together_share_their_rounds(void **unused)
+static void test_vips_that_say_hello_together_share_their_rounds(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.vip_count = 2;
     config.vips[1] = config.vips[0];
@@ -308,9 +295,8 @@ static void test_vips_that_say_hello_together_share_their_rounds(void **unused)
 
 /* It claims and then says hello again, because its interface was down or it stalled: what it knows
  * of the VIP is old [SPEC R40]. */
-static void test_a_claim_waits_for_a_hello_that_begins_anew(void **unused)
+static void test_a_claim_waits_for_a_hello_that_begins_anew(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_HOLDING);
     hear(core, 1, &other);
@@ -330,9 +316,8 @@ static void test_a_claim_waits_for_a_hello_that_begins_anew(void **unused)
     free(core);
 }
 
-static void test_who_stops_says_no_hello_when_its_interface_comes_back(void **unused)
+static void test_who_stops_says_no_hello_when_its_interface_comes_back(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     step(core, 1000, (struct event){.type = EVENT_STOP});
@@ -344,9 +329,8 @@ static void test_who_stops_says_no_hello_when_its_interface_comes_back(void **un
 }
 
 /* The second one says hello when the first has asked twelve times and waits for the end. */
-static void test_a_vip_that_asked_twelve_times_waits_while_another_one_asks(void **unused)
+static void test_a_vip_that_asked_twelve_times_waits_while_another_one_asks(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.vip_count = 2;
     config.vips[1] = config.vips[0];
@@ -377,9 +361,8 @@ static void unmute(struct core *core)
     step(core, 1000, (struct event){.type = EVENT_MUTE, .mute.mute = false});
 }
 
-static void test_a_hello_that_has_not_begun_does_not_begin_anew(void **unused)
+static void test_a_hello_that_has_not_begun_does_not_begin_anew(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct core *core = start_core(&config);
     unmute(core);
@@ -387,9 +370,8 @@ static void test_a_hello_that_has_not_begun_does_not_begin_anew(void **unused)
     free(core);
 }
 
-static void test_who_stops_says_no_hello_when_it_can_be_heard_again(void **unused)
+static void test_who_stops_says_no_hello_when_it_can_be_heard_again(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     step(core, 1000, (struct event){.type = EVENT_STOP});
     unmute(core);
@@ -426,9 +408,8 @@ static unsigned count_leaving_rounds(struct core *core, struct record *peer)
 }
 
 /* Three rounds, and twelve while somebody who could take the VIP has not taken it [SPEC R43]. */
-static void test_who_stops_waits_for_its_successor_for_twelve_rounds_at_most(void **unused)
+static void test_who_stops_waits_for_its_successor_for_twelve_rounds_at_most(void **)
 {
-    (void)unused;
     struct record peer = record_of(1, 1, VIP_STANDBY);
     struct core *core = new_core();
     hold(core);

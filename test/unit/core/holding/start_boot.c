@@ -31,9 +31,8 @@ static void configure(void *arg, uint8_t self, struct core_config *ret)
     ret->is_booting = trial->is_booting && self == trial->nodes - 1;
 }
 
-static void forbid_fallback(void *arg, const struct cluster_news *news)
+static void forbid_fallback(void *, const struct cluster_news *news)
 {
-    (void)arg;
     assert_int_not_equal(news->type, NEWS_FALLBACK);
 }
 
@@ -98,9 +97,8 @@ static uint64_t boot_late(struct trial trial, uint64_t carrier_ns, uint64_t forw
     return ret;
 }
 
-static void test_a_standby_with_a_late_network_takes_nothing(void **state)
+static void test_a_standby_with_a_late_network_takes_nothing(void **)
 {
-    (void)state;
     for (unsigned is_open = 0; is_open < 2; is_open++) {
         const struct trial trial = {2, TOLERANCE_NS, true, is_open != 0};
 
@@ -113,31 +111,28 @@ static void test_a_standby_with_a_late_network_takes_nothing(void **state)
     assert_true(boot_late((struct trial){2, TOLERANCE_NS, false, false}, 0, TOLERANCE_NS) > 0);
 }
 
-static void test_a_lone_node_holds_the_vip_when_the_wait_ends(void **state)
+static void test_a_lone_node_holds_the_vip_when_the_wait_ends(void **)
 {
-    (void)state;
     assert_in_range(time_alone((struct trial){2, TOLERANCE_NS, true, false}), WAIT_NS,
                     WAIT_NS + 2 * T_NS);
     assert_in_range(time_alone((struct trial){1, TOLERANCE_NS, true, true}), WAIT_NS,
                     WAIT_NS + 2 * T_NS);
 }
 
-static void test_nothing_waits_without_a_boot_a_tolerance_or_a_possible_peer(void **state)
+static void test_nothing_waits_without_a_boot_a_tolerance_or_a_possible_peer(void **)
 {
     const uint64_t usual_ns = time_alone((struct trial){2, 0, false, false});
 
-    (void)state;
     assert_int_equal(time_alone((struct trial){2, TOLERANCE_NS, false, false}), usual_ns);
     assert_int_equal(time_alone((struct trial){2, 0, true, false}), usual_ns);
     assert_true(time_alone((struct trial){1, TOLERANCE_NS, true, false}) <= usual_ns);
 }
 
-static void test_the_first_peer_ends_the_wait(void **state)
+static void test_the_first_peer_ends_the_wait(void **)
 {
     struct trial trial = {2, TOLERANCE_NS, true, false};
     struct cluster *cluster = make(&trial);
 
-    (void)state;
     cluster_start(cluster, LATE);
     cluster_run(cluster, NS_PER_S);
     assert_true(core_is_starting(cluster_core(cluster, LATE)));
@@ -147,12 +142,11 @@ static void test_the_first_peer_ends_the_wait(void **state)
     cluster_free(cluster);
 }
 
-static void test_a_node_that_has_held_does_not_wait_when_its_link_returns(void **state)
+static void test_a_node_that_has_held_does_not_wait_when_its_link_returns(void **)
 {
     struct trial trial = {2, TOLERANCE_NS, true, false};
     struct cluster *cluster = make(&trial);
 
-    (void)state;
     cluster_start(cluster, LATE);
     (void)time_until_held(cluster);
     cluster_link(cluster, LATE, false);

@@ -17,9 +17,8 @@ static struct record holder;
 static bool is_holder_alive;
 
 /* Configures two nodes, and two VIPs that share one check. */
-static int configure(void **state)
+static int configure(void **)
 {
-    (void)state;
     config = default_config();
     config.node_count = 2;
     config.vip_count = 2;
@@ -39,9 +38,8 @@ static int configure(void **state)
     return 0;
 }
 
-static int end(void **state)
+static int end(void **)
 {
-    (void)state;
     free(core);
     core = nullptr;
     return 0;
@@ -109,9 +107,8 @@ static unsigned time_claim_ms(uint8_t vip)
 
 #define ASSERT_CLAIMS_AFTER(vip, ms) assert_in_range(time_claim_ms(vip), ms, (ms) + 2 * STEP_MS)
 
-static void test_the_delay_begins_with_the_first_result(void **state)
+static void test_the_delay_begins_with_the_first_result(void **)
 {
-    (void)state;
     start();
     assert_int_equal(core->arbiters[0].readiness.reason, REASON_CHECK_PENDING);
     report(0, true);
@@ -121,9 +118,8 @@ static void test_the_delay_begins_with_the_first_result(void **state)
     ASSERT_CLAIMS_AFTER(0, DELAY_MS / 2);
 }
 
-static void test_the_delay_waits_for_the_slowest_check(void **state)
+static void test_the_delay_waits_for_the_slowest_check(void **)
 {
-    (void)state;
     add_check();
     start();
     report(1, true);
@@ -132,9 +128,8 @@ static void test_the_delay_waits_for_the_slowest_check(void **state)
     ASSERT_CLAIMS_AFTER(0, DELAY_MS);
 }
 
-static void test_the_delay_waits_for_rise_only_with_rise_at_start(void **state)
+static void test_the_delay_waits_for_rise_only_with_rise_at_start(void **)
 {
-    (void)state;
     config.checks[0].rise = 2;
     for (config.rise_at_once = 0; config.rise_at_once <= 1; config.rise_at_once++) {
         start();
@@ -146,9 +141,8 @@ static void test_the_delay_waits_for_rise_only_with_rise_at_start(void **state)
     }
 }
 
-static void test_any_first_result_of_a_weighted_check_begins_the_delay(void **state)
+static void test_any_first_result_of_a_weighted_check_begins_the_delay(void **)
 {
-    (void)state;
     for (unsigned variant = 0; variant < 4; variant++) {
         config.checks[0].weight = variant < 2 ? -20 : 20;
         start();
@@ -157,17 +151,15 @@ static void test_any_first_result_of_a_weighted_check_begins_the_delay(void **st
     }
 }
 
-static void test_the_delay_begins_when_a_weighted_check_times_out(void **state)
+static void test_the_delay_begins_when_a_weighted_check_times_out(void **)
 {
-    (void)state;
     config.checks[0].weight = -20;
     core = start_core(&config);
     ASSERT_CLAIMS_AFTER(0, SILENT_MS + DELAY_MS - STEP_MS);
 }
 
-static void test_after_a_first_failure_the_delay_begins_with_the_recovery(void **state)
+static void test_after_a_first_failure_the_delay_begins_with_the_recovery(void **)
 {
-    (void)state;
     start();
     report(0, false);
     wait_ms(SLOW_MS);
@@ -175,9 +167,8 @@ static void test_after_a_first_failure_the_delay_begins_with_the_recovery(void *
     ASSERT_CLAIMS_AFTER(0, DELAY_MS);
 }
 
-static void test_a_role_check_begins_the_delay_only_with_its_first_result(void **state)
+static void test_a_role_check_begins_the_delay_only_with_its_first_result(void **)
 {
-    (void)state;
     config.roles = 1;
     start();
     report(0, false);
@@ -186,9 +177,8 @@ static void test_a_role_check_begins_the_delay_only_with_its_first_result(void *
     ASSERT_CLAIMS_AFTER(0, DELAY_MS / 2);
 }
 
-static void test_the_check_of_another_vip_counts_only_in_a_group(void **state)
+static void test_the_check_of_another_vip_counts_only_in_a_group(void **)
 {
-    (void)state;
     config.checks[0].vips = 2;
     config.vips[1].preempt_delay_ns = 0;
     core = start_core(&config);
@@ -200,9 +190,8 @@ static void test_the_check_of_another_vip_counts_only_in_a_group(void **state)
     ASSERT_CLAIMS_AFTER(0, DELAY_MS);
 }
 
-static void test_a_holder_only_check_does_not_postpone_the_delay(void **state)
+static void test_a_holder_only_check_does_not_postpone_the_delay(void **)
 {
-    (void)state;
     add_check();
     config.holder_only = 2;
     start();
@@ -210,9 +199,8 @@ static void test_a_holder_only_check_does_not_postpone_the_delay(void **state)
     ASSERT_CLAIMS_AFTER(0, DELAY_MS);
 }
 
-static void test_no_delay_and_never_are_unaffected(void **state)
+static void test_no_delay_and_never_are_unaffected(void **)
 {
-    (void)state;
     config.vips[0].preempt_delay_ns = 0;
     config.vips[1].preempt_delay_ns = DELAY_NEVER_NS;
     start();
@@ -222,27 +210,24 @@ static void test_no_delay_and_never_are_unaffected(void **state)
     assert_int_equal(time_claim_ms(1), LONG_MS);
 }
 
-static void test_the_delay_postpones_no_claim_of_a_vacant_vip(void **state)
+static void test_the_delay_postpones_no_claim_of_a_vacant_vip(void **)
 {
-    (void)state;
     is_holder_alive = false;
     start();
     report(0, true);
     ASSERT_CLAIMS_AFTER(0, 0);
 }
 
-static void test_the_delay_postpones_no_failover_from_a_dead_holder(void **state)
+static void test_the_delay_postpones_no_failover_from_a_dead_holder(void **)
 {
-    (void)state;
     start();
     report(0, true);
     is_holder_alive = false;
     assert_in_range(time_claim_ms(0), 0, DELAY_MS / 4);
 }
 
-static void test_the_delay_postpones_no_failover_from_an_unhealthy_holder(void **state)
+static void test_the_delay_postpones_no_failover_from_an_unhealthy_holder(void **)
 {
-    (void)state;
     holder.vips[0].unhealthy = 1;
     start();
     report(0, true);
@@ -326,9 +311,8 @@ static void test_a_reload_before_the_first_results_does_not_skip_the_delay(void 
     }
 }
 
-static void test_the_delay_begins_when_a_reload_removes_the_awaited_check(void **state)
+static void test_the_delay_begins_when_a_reload_removes_the_awaited_check(void **)
 {
-    (void)state;
     start();
     config.checks[0] = (struct core_check){0};
     reload(1);

@@ -82,30 +82,26 @@ static void come_back_into(struct silence silence)
     }
 }
 
-static void test_a_node_waits_while_its_questions_reach_nobody(void **unused)
+static void test_a_node_waits_while_its_questions_reach_nobody(void **)
 {
-    (void)unused;
     come_back_into((struct silence){NS_PER_S, NS_PER_S, 0});
     come_back_into((struct silence){2 * NS_PER_S, 2 * NS_PER_S, 0});
 }
 
-static void test_a_node_waits_while_it_hears_nobody(void **unused)
+static void test_a_node_waits_while_it_hears_nobody(void **)
 {
-    (void)unused;
     come_back_into((struct silence){NS_PER_S, NS_PER_S, NS_PER_S});
 }
 
-static void test_a_node_waits_for_a_holder_that_it_hears_and_cannot_ask(void **unused)
+static void test_a_node_waits_for_a_holder_that_it_hears_and_cannot_ask(void **)
 {
-    (void)unused;
     come_back_into((struct silence){2 * NS_PER_S, 0, 0});
     come_back_into((struct silence){2 * NS_PER_S, NS_PER_S, 0});
 }
 
 /* The standby hears nothing, so it takes over at any moment; the returning node hears it. */
-static void test_a_node_waits_for_a_standby_that_it_hears_and_cannot_ask(void **unused)
+static void test_a_node_waits_for_a_standby_that_it_hears_and_cannot_ask(void **)
 {
-    (void)unused;
     for (uint64_t down_ms = 0; down_ms < 700; down_ms++) {
         struct cluster_config config = config_of(VIP_AVAILABLE, down_ms + 1);
         config.node_count = 2;
@@ -123,9 +119,8 @@ static void test_a_node_waits_for_a_standby_that_it_hears_and_cannot_ask(void **
 }
 
 /* A node that answers is no help unless the standby hears it. */
-static void test_two_nodes_wait_for_a_standby_that_hears_neither(void **unused)
+static void test_two_nodes_wait_for_a_standby_that_hears_neither(void **)
 {
-    (void)unused;
     for (uint64_t down_ms = 0; down_ms < 700; down_ms += 3) {
         struct cluster_config config = config_of(VIP_AVAILABLE, down_ms + 1);
         config.has_no_neighbours = true;
@@ -142,9 +137,8 @@ static void test_two_nodes_wait_for_a_standby_that_hears_neither(void **unused)
 }
 
 /* The interface of the heartbeats has no VIP: only a heartbeat that is sent shows its return. */
-static void test_a_node_waits_when_it_can_send_again(void **unused)
+static void test_a_node_waits_when_it_can_send_again(void **)
 {
-    (void)unused;
     struct cluster *cluster = start(VIP_AVAILABLE, 1);
     cluster_link_beats(cluster, RETURNING, false);
     cluster_run(cluster, 3 * T_NS);
@@ -163,9 +157,8 @@ static void hide(struct cluster *cluster, uint8_t a, uint8_t b)
 }
 
 /* Their switch has restarted, and its uplink forwards late. */
-static void test_two_nodes_that_return_together_wait_for_the_third(void **unused)
+static void test_two_nodes_that_return_together_wait_for_the_third(void **)
 {
-    (void)unused;
     struct cluster *cluster = start(VIP_AVAILABLE, 1);
     cluster_link(cluster, RETURNING, false);
     cluster_link(cluster, THIRD, false);
@@ -198,9 +191,8 @@ static void start_peer_during_outage(struct cluster *cluster)
     expect_clean_return(cluster);
 }
 
-static void test_a_node_waits_for_a_peer_that_started_during_a_long_outage(void **unused)
+static void test_a_node_waits_for_a_peer_that_started_during_a_long_outage(void **)
 {
-    (void)unused;
     start_peer_during_outage(start_with(1));
     struct cluster *cluster = start(VIP_AVAILABLE, 1);
     cluster_stop(cluster, HOLDER);
@@ -210,9 +202,8 @@ static void test_a_node_waits_for_a_peer_that_started_during_a_long_outage(void 
 }
 
 /* The port negotiates twice, and the link is back for good about when the first wait ends. */
-static void test_a_node_waits_anew_after_a_second_outage(void **unused)
+static void test_a_node_waits_anew_after_a_second_outage(void **)
 {
-    (void)unused;
     for (uint64_t down_ns = NS_PER_S; down_ns < 3 * NS_PER_S; down_ns += T_NS) {
         struct cluster *cluster = start_with(2);
         cluster_link(cluster, RETURNING, false);
@@ -243,17 +234,15 @@ static uint64_t return_ns(struct cluster *cluster, uint64_t down_ns)
     return span_ns;
 }
 
-static void test_a_node_that_misses_nobody_does_not_wait(void **unused)
+static void test_a_node_that_misses_nobody_does_not_wait(void **)
 {
-    (void)unused;
     assert_in_range(return_ns(start_with(3), 3 * NS_PER_S), 0, T_NS / 10);
     assert_in_range(return_ns(start_with(2), 3 * NS_PER_S), 2 * T_NS, 3 * T_NS);
     assert_in_range(return_ns(start_with(1), T_NS), 2 * T_NS, 4 * T_NS);
 }
 
-static void test_a_node_does_not_wait_for_a_standby_that_a_relay_reaches(void **unused)
+static void test_a_node_does_not_wait_for_a_standby_that_a_relay_reaches(void **)
 {
-    (void)unused;
     for (uint64_t phase_ms = 0; phase_ms < 1000; phase_ms += 50) {
         struct cluster *cluster = start_with(3);
         cluster_run(cluster, phase_ms * NS_PER_MS);
@@ -267,9 +256,8 @@ static void test_a_node_does_not_wait_for_a_standby_that_a_relay_reaches(void **
     }
 }
 
-static void test_a_node_does_not_wait_to_reach_a_witness(void **unused)
+static void test_a_node_does_not_wait_to_reach_a_witness(void **)
 {
-    (void)unused;
     struct cluster_config config = config_of(VIP_AVAILABLE, 1);
     config.node_count = 2;
     config.witnesses = 1U << HOLDER;
@@ -279,9 +267,8 @@ static void test_a_node_does_not_wait_to_reach_a_witness(void **unused)
 }
 
 /* That standby holds the VIP too, and serves no client. */
-static void test_a_node_does_not_wait_for_a_standby_that_was_deaf_before(void **unused)
+static void test_a_node_does_not_wait_for_a_standby_that_was_deaf_before(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_with(2);
     cluster_deafen(cluster, HOLDER, true);
     cluster_run(cluster, 10 * NS_PER_S);
@@ -289,9 +276,8 @@ static void test_a_node_does_not_wait_for_a_standby_that_was_deaf_before(void **
     assert_in_range(return_ns(cluster, NS_PER_MS), 0, 13 * T_NS);
 }
 
-static void test_a_cluster_of_one_node_waits_for_nobody(void **unused)
+static void test_a_cluster_of_one_node_waits_for_nobody(void **)
 {
-    (void)unused;
     const struct cluster_config config = {
         .node_count = 1, .vip_count = 1, .interval_ns = T_NS, .priority = {100}, .seed = 1};
     struct cluster *cluster = cluster_new(&config);
@@ -300,9 +286,8 @@ static void test_a_cluster_of_one_node_waits_for_nobody(void **unused)
     assert_in_range(return_ns(cluster, 3 * NS_PER_S), 0, T_NS / 10);
 }
 
-static void test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes(void **unused)
+static void test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes(void **)
 {
-    (void)unused;
     struct cluster *available = start(VIP_AVAILABLE, 1);
     struct cluster *quorum = start(VIP_QUORUM, 1);
     cluster_crash(available, THIRD);
@@ -311,9 +296,8 @@ static void test_the_wait_for_a_dead_node_is_bounded_and_needless_with_votes(voi
     assert_in_range(return_ns(quorum, 3 * NS_PER_S), 0, 4 * T_NS);
 }
 
-static void test_a_link_that_flaps_does_not_prolong_the_wait(void **unused)
+static void test_a_link_that_flaps_does_not_prolong_the_wait(void **)
 {
-    (void)unused;
     struct cluster *cluster = start_with(2);
     cluster_crash(cluster, HOLDER);
     cluster_mark(cluster);

@@ -27,9 +27,8 @@ static void cut(struct cluster *cluster, bool is_cut)
  * takes over an interval before the holder's deadline; it announces itself, and dies. The holder
  * never hears of it.
  */
-static void test_neighbours_believe_a_holder_that_another_one_replaced_unheard(void **unused)
+static void test_neighbours_believe_a_holder_that_another_one_replaced_unheard(void **)
 {
-    (void)unused;
     const struct cluster_config config = {.node_count = 2,
                                           .vip_count = 1,
                                           .interval_ns = T_NS,
@@ -62,9 +61,8 @@ static void test_neighbours_believe_a_holder_that_another_one_replaced_unheard(v
 
 /* The holder stops, and a third node takes the place of the stalled successor. That may wake before
  * any of its own deadlines, so it cannot know that it is late. */
-static void test_a_stalled_successor_reads_who_took_its_place(void **unused)
+static void test_a_stalled_successor_reads_who_took_its_place(void **)
 {
-    (void)unused;
     for (uint64_t stall_ns = T_NS / 20; stall_ns < 3 * T_NS; stall_ns += T_NS / 20) {
         const struct cluster_config config = {.node_count = 3,
                                               .vip_count = 1,

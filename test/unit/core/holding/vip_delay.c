@@ -38,9 +38,8 @@ static void configure(void *arg, uint8_t self, struct core_config *ret)
     }
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     config = ranked(1);
     config.node_count = 2;
     config.preempt_delay_ns = MS(DELAY_MS);
@@ -51,9 +50,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int end(void **state)
+static int end(void **)
 {
-    (void)state;
     cluster_free(cluster);
     cluster = nullptr;
     return 0;
@@ -110,9 +108,8 @@ static unsigned time_return_ms(uint64_t vips)
 
 #define ASSERT_RETURNS_AFTER(vips, ms) assert_in_range(time_return_ms(vips), ms, (ms) + LATE_MS)
 
-static void test_a_crash_loop_does_not_get_the_vip_back(void **state)
+static void test_a_crash_loop_does_not_get_the_vip_back(void **)
 {
-    (void)state;
     for (config.seed = 1; config.seed <= 2; config.seed++) {
         config.mode = config.seed == 1 ? VIP_AVAILABLE : VIP_QUORUM;
         config.node_count = NODES;
@@ -128,9 +125,8 @@ static void test_a_crash_loop_does_not_get_the_vip_back(void **state)
 }
 
 /* The streak outlasts the delay that its first run has started. */
-static void test_each_failed_run_and_the_next_success_restart_the_delay(void **state)
+static void test_each_failed_run_and_the_next_success_restart_the_delay(void **)
 {
-    (void)state;
     start_preferred_last();
     report(A, false, DELAY_MS * 3 / 4);
     report(A, false, DELAY_MS * 3 / 4);
@@ -139,9 +135,8 @@ static void test_each_failed_run_and_the_next_success_restart_the_delay(void **s
     ASSERT_RETURNS_AFTER(ALL, DELAY_MS / 2);
 }
 
-static void test_a_failed_run_restarts_the_delay_of_a_node_that_wins_anyway(void **state)
+static void test_a_failed_run_restarts_the_delay_of_a_node_that_wins_anyway(void **)
 {
-    (void)state;
     for (check.weight = -10; check.weight <= 10; check.weight += 20) {
         start_preferred_last();
         report(A, false, 0);
@@ -149,9 +144,8 @@ static void test_a_failed_run_restarts_the_delay_of_a_node_that_wins_anyway(void
     }
 }
 
-static void test_the_run_that_fails_the_check_does_not_restart_the_delay(void **state)
+static void test_the_run_that_fails_the_check_does_not_restart_the_delay(void **)
 {
-    (void)state;
     check.weight = -10;
     check.fall = 1;
     start_preferred_last();
@@ -159,9 +153,8 @@ static void test_the_run_that_fails_the_check_does_not_restart_the_delay(void **
     ASSERT_RETURNS_AFTER(ALL, DELAY_MS / 2);
 }
 
-static void test_a_delay_that_has_ended_does_not_start_again(void **state)
+static void test_a_delay_that_has_ended_does_not_start_again(void **)
 {
-    (void)state;
     start_preferred_last();
     report(A, false, DELAY_MS * 2);
     assert_int_equal(vips_on(cluster, A), 0); /* its check is falling [SPEC R79] */
@@ -169,9 +162,8 @@ static void test_a_delay_that_has_ended_does_not_start_again(void **state)
     ASSERT_RETURNS_AFTER(ALL, 0);
 }
 
-static void test_a_role_check_and_one_without_a_weight_restart_nothing(void **state)
+static void test_a_role_check_and_one_without_a_weight_restart_nothing(void **)
 {
-    (void)state;
     for (unsigned variant = 0; variant < 3; variant++) {
         is_role = variant > 0;
         check.weight = variant == 2 ? -100 : 0;
@@ -181,9 +173,8 @@ static void test_a_role_check_and_one_without_a_weight_restart_nothing(void **st
     }
 }
 
-static void test_a_failed_check_on_the_holder_lets_the_delay_end(void **state)
+static void test_a_failed_check_on_the_holder_lets_the_delay_end(void **)
 {
-    (void)state;
     start_preferred_last();
     fail_check(B);
     hiccup();
@@ -201,26 +192,23 @@ static void prolong_delay(void)
     assert_int_equal(vips_on(cluster, A), 0);
 }
 
-static void test_earlier_restarts_do_not_count_once_a_check_fails_on_the_holder(void **state)
+static void test_earlier_restarts_do_not_count_once_a_check_fails_on_the_holder(void **)
 {
-    (void)state;
     prolong_delay();
     fail_check(B);
     ASSERT_RETURNS_AFTER(ALL, 0);
 }
 
-static void test_a_reload_shortens_a_restarted_delay(void **state)
+static void test_a_reload_shortens_a_restarted_delay(void **)
 {
-    (void)state;
     prolong_delay();
     undelayed = ALL;
     assert_true(cluster_reload(cluster, A));
     assert_in_range(time_return_ms(ALL), 0, DELAY_MS / 4);
 }
 
-static void test_a_failed_run_on_the_holder_itself_restarts_nothing(void **state)
+static void test_a_failed_run_on_the_holder_itself_restarts_nothing(void **)
 {
-    (void)state;
     start_preferred_last();
     cluster_condition(cluster, B, true, true);
     ASSERT_RETURNS_AFTER(ALL, 0);
@@ -234,9 +222,8 @@ static void test_a_failed_run_on_the_holder_itself_restarts_nothing(void **state
     assert_in_range(time_return_ms(ALL), 0, DELAY_MS / 4);
 }
 
-static void test_a_restarted_delay_holds_back_no_failover_drain_or_take(void **state)
+static void test_a_restarted_delay_holds_back_no_failover_drain_or_take(void **)
 {
-    (void)state;
     for (unsigned variant = 0; variant < 4; variant++) {
         start_preferred_last();
         hiccup();
@@ -251,9 +238,8 @@ static void test_a_restarted_delay_holds_back_no_failover_drain_or_take(void **s
     }
 }
 
-static void test_a_restarted_delay_holds_back_no_failover_by_weight(void **state)
+static void test_a_restarted_delay_holds_back_no_failover_by_weight(void **)
 {
-    (void)state;
     config.priority[A] = 100; /* A outranks B only while B's check fails */
     start_preferred_last();
     hiccup();
@@ -261,9 +247,8 @@ static void test_a_restarted_delay_holds_back_no_failover_by_weight(void **state
     ASSERT_RETURNS_AFTER(ALL, 0);
 }
 
-static void test_the_check_of_another_vip_restarts_nothing(void **state)
+static void test_the_check_of_another_vip_restarts_nothing(void **)
 {
-    (void)state;
     config.vip_count = 2;
     check.vips = BIT(1);
     start_preferred_last();
@@ -273,9 +258,8 @@ static void test_the_check_of_another_vip_restarts_nothing(void **state)
 }
 
 /* Either VIP may have the check, and either may be the only one with a delay. */
-static void test_a_group_returns_together_after_a_check_of_any_of_its_vips(void **state)
+static void test_a_group_returns_together_after_a_check_of_any_of_its_vips(void **)
 {
-    (void)state;
     config.vip_count = 2;
     is_grouped = true;
     for (check.vips = 1; check.vips <= 2; check.vips++) {
@@ -297,9 +281,8 @@ static uint64_t await_share(void)
     return vips_on(cluster, A);
 }
 
-static void test_spreading_gives_the_node_the_same_share_later(void **state)
+static void test_spreading_gives_the_node_the_same_share_later(void **)
 {
-    (void)state;
     config.node_count = NODES;
     config.vip_count = VIPS;
     config.priority[A] = config.priority[B] = config.priority[C];

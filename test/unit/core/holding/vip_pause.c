@@ -26,17 +26,15 @@ struct trial {
 typedef void fault(struct cluster *cluster, uint8_t node);
 typedef void interruption(struct cluster *cluster, uint8_t node, uint64_t span_ns);
 
-static void configure(void *arg, uint8_t self, struct core_config *ret)
+static void configure(void *arg, uint8_t, struct core_config *ret)
 {
     const struct trial *trial = arg;
-    (void)self;
     ret->pause_tolerance_ns = trial->tolerance_ns;
 }
 
 /* Status would call the VIP unreachable until the next probe, long after the pause. */
-static void forbid_unverified(void *arg, const struct cluster_news *news)
+static void forbid_unverified(void *, const struct cluster_news *news)
 {
-    (void)arg;
     assert_false(news->type == NEWS_CHANGE && news->change->type == CHANGE_VERIFIED);
 }
 
@@ -105,9 +103,8 @@ static void check_pauses(struct trial *trial)
     }
 }
 
-static void test_a_pause_just_below_the_tolerance_moves_nothing(void **unused)
+static void test_a_pause_just_below_the_tolerance_moves_nothing(void **)
 {
-    (void)unused;
     for_each_trial(check_pauses);
 }
 
@@ -136,9 +133,8 @@ static void check_deaths(struct trial *trial)
     assert_in_range(failover_ns(*trial, hang), trial->tolerance_ns, most_ns);
 }
 
-static void test_a_death_costs_at_most_the_tolerance_and_an_interval(void **unused)
+static void test_a_death_costs_at_most_the_tolerance_and_an_interval(void **)
 {
-    (void)unused;
     for_each_trial(check_deaths);
 }
 
@@ -162,9 +158,8 @@ static void check_closed_port(struct trial *trial)
     assert_in_range(failover_ns(*trial, close_port), 0, T_NS / 2);
 }
 
-static void test_a_closed_port_ends_the_wait(void **unused)
+static void test_a_closed_port_ends_the_wait(void **)
 {
-    (void)unused;
     for_each_trial(check_closed_port);
 }
 
@@ -185,18 +180,16 @@ static void assert_as_fast_as_without(struct trial trial, fault *cause)
     assert_in_range(with_ns, 0, failover_ns(trial, cause) + SLACK_NS);
 }
 
-static void test_a_holder_that_gives_notice_is_replaced_as_fast_as_ever(void **unused)
+static void test_a_holder_that_gives_notice_is_replaced_as_fast_as_ever(void **)
 {
     static fault *const causes[] = {drain, fail_check, cluster_stop, cluster_end_engine};
-    (void)unused;
     for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
         assert_as_fast_as_without((struct trial){3, 10 * NS_PER_S, 0, VIP_AVAILABLE}, causes[i]);
     }
 }
 
-static void prefer_next_for_second_vip(void *arg, uint8_t self, struct core_config *ret)
+static void prefer_next_for_second_vip(void *, uint8_t self, struct core_config *ret)
 {
-    (void)arg;
     ret->vips[1].priority = self == NEXT ? 200 : 100;
 }
 
@@ -228,26 +221,23 @@ static void check_silent_successor(fault *cause, uint64_t silent_ns)
     cluster_free(cluster);
 }
 
-static void test_no_vip_waits_for_the_paused_holder_of_another(void **unused)
+static void test_no_vip_waits_for_the_paused_holder_of_another(void **)
 {
     static fault *const causes[] = {drain, fail_check, cluster_stop, cluster_end_engine};
-    (void)unused;
     for (size_t i = 0; i < sizeof causes / sizeof causes[0]; i++) {
         check_silent_successor(causes[i], 1);
         check_silent_successor(causes[i], NS_PER_S);
     }
 }
 
-static void test_mode_quorum_ignores_the_tolerance(void **unused)
+static void test_mode_quorum_ignores_the_tolerance(void **)
 {
-    (void)unused;
     assert_as_fast_as_without((struct trial){3, 10 * NS_PER_S, 0, VIP_QUORUM}, cluster_crash);
 }
 
 /* A firewall rejects one of two paths. */
-static void test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait(void **unused)
+static void test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait(void **)
 {
-    (void)unused;
     struct trial trial = {2, 3 * NS_PER_S, 0, VIP_AVAILABLE};
     struct cluster *cluster = start(&trial);
     cluster_unreachable(cluster, NEXT, HOLDER);
@@ -261,9 +251,8 @@ static void test_a_port_that_was_closed_while_the_holder_was_heard_ends_no_wait(
     cluster_free(cluster);
 }
 
-static void test_a_single_report_of_a_closed_port_ends_no_wait(void **unused)
+static void test_a_single_report_of_a_closed_port_ends_no_wait(void **)
 {
-    (void)unused;
     struct trial trial = {2, 3 * NS_PER_S, 0, VIP_AVAILABLE};
     struct cluster *cluster = start(&trial);
     cluster_stall(cluster, HOLDER, 2 * NS_PER_S);

@@ -11,9 +11,8 @@ enum {
 
 #define MS(n) ((uint64_t)(n) * NS_PER_MS)
 
-static void test_a_drain_releases_to_the_best_standby_whatever_held_it_back(void **state)
+static void test_a_drain_releases_to_the_best_standby_whatever_held_it_back(void **)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < 64; seed++) {
         struct cluster_config config = ranked(seed);
         config.vip_count = 2;
@@ -35,9 +34,8 @@ static void test_a_drain_releases_to_the_best_standby_whatever_held_it_back(void
     }
 }
 
-static void test_the_holder_waits_a_round_trip_for_a_distant_standby(void **state)
+static void test_the_holder_waits_a_round_trip_for_a_distant_standby(void **)
 {
-    (void)state;
     struct cluster_config config = ranked(1);
     config.fail_open = false;
     config.preempt_delay_ns = NS_PER_M;
@@ -53,9 +51,8 @@ static void test_the_holder_waits_a_round_trip_for_a_distant_standby(void **stat
     cluster_free(cluster);
 }
 
-static void test_each_recovery_starts_the_delay_anew(void **state)
+static void test_each_recovery_starts_the_delay_anew(void **)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 4; seed++) {
         struct cluster_config config = ranked(seed);
         config.preempt_delay_ns = MS(2000);
@@ -75,10 +72,8 @@ static void test_each_recovery_starts_the_delay_anew(void **state)
     }
 }
 
-static void add_weighted_check(void *arg, uint8_t self, struct core_config *ret)
+static void add_weighted_check(void *, uint8_t, struct core_config *ret)
 {
-    (void)arg;
-    (void)self;
     ret->check_count = 1;
     ret->first_result_ns = NS_PER_M;
     ret->checks[0] =
@@ -92,9 +87,8 @@ static void report(struct cluster *cluster, uint8_t node, bool passed)
 }
 
 /* The service is restarted on one node after the other. */
-static void test_only_never_holds_back_a_failover_by_weight(void **state)
+static void test_only_never_holds_back_a_failover_by_weight(void **)
 {
-    (void)state;
     for (int is_never = 0; is_never <= 1; is_never++) {
         struct cluster_config config = ranked(1);
         config.node_count = 2;

@@ -26,9 +26,8 @@ static uint8_t relays_to(uint8_t node)
     return sends_to(node) ? actions.out[node].relay_count : 0;
 }
 
-static void test_who_names_this_node_as_relay_gets_what_is_there_once(void **unused)
+static void test_who_names_this_node_as_relay_gets_what_is_there_once(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     struct record record = record_of(1, 2, VIP_STANDBY);
     name_unheard(&record, 1002, 1000);
@@ -46,9 +45,8 @@ static void test_who_names_this_node_as_relay_gets_what_is_there_once(void **unu
 
 /* Eighteen are heard through others, more than a record has room for; node 19 starts, and this one
  * does not hear it. Who is never named stays unknown, whatever it holds [SPEC R14]. */
-static void test_who_is_unknown_is_named_beside_however_many_that_live(void **unused)
+static void test_who_is_unknown_is_named_beside_however_many_that_live(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     for (uint8_t node = 1; node < NODES - 1; node++) {
         struct record record = record_of(node, 1, VIP_STANDBY);
@@ -64,9 +62,8 @@ static void test_who_is_unknown_is_named_beside_however_many_that_live(void **un
     free(core);
 }
 
-static void test_a_name_that_means_nothing_here_is_passed_over(void **unused)
+static void test_a_name_that_means_nothing_here_is_passed_over(void **)
 {
-    (void)unused;
     const struct {
         const char *what;
         uint32_t node;
@@ -90,9 +87,8 @@ static void test_a_name_that_means_nothing_here_is_passed_over(void **unused)
     }
 }
 
-static void test_a_question_about_nobody_in_particular_gets_an_answer_and_no_relay(void **unused)
+static void test_a_question_about_nobody_in_particular_gets_an_answer_and_no_relay(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     struct message_in *message = say(1);
     message->probe.id = 5;
@@ -107,9 +103,8 @@ static void test_a_question_about_nobody_in_particular_gets_an_answer_and_no_rel
 
 /* A partition kept the leave message from the asker, which need not wait until it believes in a
  * death. */
-static void test_a_question_about_who_has_left_is_answered_with_the_farewell(void **unused)
+static void test_a_question_about_who_has_left_is_answered_with_the_farewell(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     struct record leaving = record_of(1, 2, VIP_STANDBY);
     leaving.flags |= RECORD_LEAVING;
@@ -131,9 +126,8 @@ static void test_a_question_about_who_has_left_is_answered_with_the_farewell(voi
 }
 
 /* What is asked about twice is passed on once. */
-static void test_a_question_is_answered_with_the_newest_of_each(void **unused)
+static void test_a_question_is_answered_with_the_newest_of_each(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(3);
     struct message_in *message = say(1);
     message->probe.id = 5;
@@ -149,9 +143,8 @@ static void test_a_question_is_answered_with_the_newest_of_each(void **unused)
 
 /* A node that met its own name asks through this one; the proof goes back without a record [R24].
  */
-static void test_the_echo_of_a_clone_goes_back_to_who_asked(void **unused)
+static void test_the_echo_of_a_clone_goes_back_to_who_asked(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(1);
     struct message_in *message = say(1);
     message->challenge_count = 1;
@@ -169,9 +162,8 @@ static void test_the_echo_of_a_clone_goes_back_to_who_asked(void **unused)
     free(core);
 }
 
-static void test_a_witness_says_so_and_never_claims(void **unused)
+static void test_a_witness_says_so_and_never_claims(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.nodes[0].witness = true;
     config.vips[0].candidates &= ~BIT(0);
@@ -185,9 +177,8 @@ static void test_a_witness_says_so_and_never_claims(void **unused)
 }
 
 /* A check that fails changes the priority, or the fitness for one VIP, and nothing else. */
-static void test_what_a_check_changes_is_told_at_once(void **unused)
+static void test_what_a_check_changes_is_told_at_once(void **)
 {
-    (void)unused;
     const struct core_check checks[] = {
         {.rise = 1, .fall = 1, .weight = -10, .is_general = true},
         {.rise = 1, .fall = 1, .vips = 1},
@@ -213,9 +204,8 @@ static void test_what_a_check_changes_is_told_at_once(void **unused)
 }
 
 /* Of a node that does not list the VIP there is nothing to defend it against [SPEC R67]. */
-static void test_a_holder_answers_each_record_of_a_rival_and_of_nobody_else(void **unused)
+static void test_a_holder_answers_each_record_of_a_rival_and_of_nobody_else(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     struct record other = record_of(1, 1, VIP_HOLDING);
@@ -240,9 +230,8 @@ static void beat(struct core *core, uint64_t after_ns)
     step(core, after_ns, (struct event){.type = EVENT_BEAT});
 }
 
-static void test_a_heartbeat_goes_before_what_waits_is_read_and_gives_a_deadline(void **unused)
+static void test_a_heartbeat_goes_before_what_waits_is_read_and_gives_a_deadline(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     tick(core, mono_elapsed(core_deadline(core), core->now));
@@ -263,9 +252,8 @@ static void test_a_heartbeat_goes_before_what_waits_is_read_and_gives_a_deadline
 }
 
 /* The rest is for when everything is read [SPEC R31]. */
-static void test_a_heartbeat_before_what_waits_is_read_judges_nobody(void **unused)
+static void test_a_heartbeat_before_what_waits_is_read_judges_nobody(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     struct record other = record_of(1, 1, VIP_STANDBY);
@@ -282,9 +270,8 @@ static void test_a_heartbeat_before_what_waits_is_read_judges_nobody(void **unus
 /* Who was not scheduled for a while names nobody as not heard whose datagrams wait to be read; one
  * may take his silence for a reason to wait longer, or for the end of its majority [SPEC R14, R31].
  */
-static void test_nobody_is_named_as_not_heard_before_what_waits_is_read(void **unused)
+static void test_nobody_is_named_as_not_heard_before_what_waits_is_read(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     config.node_count = 4;
     struct core *core = serve_core(&config);
@@ -310,9 +297,8 @@ static void test_nobody_is_named_as_not_heard_before_what_waits_is_read(void **u
     free(core);
 }
 
-static void test_a_late_heartbeat_is_one_stall_however_it_came(void **unused)
+static void test_a_late_heartbeat_is_one_stall_however_it_came(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     struct record other = record_of(1, 1, VIP_STANDBY);
     hold(core);
@@ -328,9 +314,8 @@ static void test_a_late_heartbeat_is_one_stall_however_it_came(void **unused)
 }
 
 /* Waking, it releases: a heartbeat that said "holding" would be a lie [SPEC R37]. */
-static void test_a_holder_past_its_own_deadline_releases_and_does_not_beat_on(void **unused)
+static void test_a_holder_past_its_own_deadline_releases_and_does_not_beat_on(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     hold(core);
     hear_standby(core);
@@ -341,9 +326,8 @@ static void test_a_holder_past_its_own_deadline_releases_and_does_not_beat_on(vo
     free(core);
 }
 
-static void test_a_node_that_has_stopped_owes_no_heartbeat(void **unused)
+static void test_a_node_that_has_stopped_owes_no_heartbeat(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     step(core, 1000, (struct event){.type = EVENT_STOP});
     run(core, NS_PER_S);
@@ -353,9 +337,8 @@ static void test_a_node_that_has_stopped_owes_no_heartbeat(void **unused)
 }
 
 /* Else it would say until the next slow beat that this node does not hear it. */
-static void test_a_node_for_which_a_relay_vouches_learns_that_it_is_heard(void **unused)
+static void test_a_node_for_which_a_relay_vouches_learns_that_it_is_heard(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     struct record record = record_of(1, 2, VIP_STANDBY);
     core->members[1].state = MEMBER_DEAD;

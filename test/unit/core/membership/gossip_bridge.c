@@ -57,9 +57,8 @@ static bool one_holds_and_all_agree(const struct cluster *cluster)
     return true;
 }
 
-static void two_halves_joined_by_one_node_agree_and_stay_so(void **unused)
+static void two_halves_joined_by_one_node_agree_and_stay_so(void **)
 {
-    (void)unused;
     struct cluster *cluster = halves();
     for (uint8_t node = 0; node < NODES; node++) {
         cluster_start(cluster, node);
@@ -78,14 +77,13 @@ static void two_halves_joined_by_one_node_agree_and_stay_so(void **unused)
     cluster_free(cluster);
 }
 
-static void the_only_relay_to_the_holder_is_found_in_a_full_cluster(void **unused)
+static void the_only_relay_to_the_holder_is_found_in_a_full_cluster(void **)
 {
     struct cluster_config config = {.node_count = NODES_MAX,
                                     .vip_count = 1,
                                     .interval_ns = 200 * NS_PER_MS,
                                     .preempt = true,
                                     .seed = 1};
-    (void)unused;
     for (uint8_t node = 0; node < NODES_MAX; node++) {
         config.priority[node] = (uint8_t)(200 - node);
     }

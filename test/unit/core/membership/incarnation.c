@@ -21,9 +21,8 @@ static struct core *core_that_hears(uint8_t count_of_peers)
 
 /* --- echoes --- */
 
-static void test_an_echo_is_expected_only_of_the_challenge_that_was_sent(void **unused)
+static void test_an_echo_is_expected_only_of_the_challenge_that_was_sent(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(1);
     struct response echo = {.node = 1001, .incarnation = 501, .seq = 1, .challenger = 1000};
     assert_false(core_expects_response(core, &echo)); /* nothing was asked */
@@ -39,9 +38,8 @@ static void test_an_echo_is_expected_only_of_the_challenge_that_was_sent(void **
     free(core);
 }
 
-static void test_an_unexpected_echo_confirms_nothing(void **unused)
+static void test_an_unexpected_echo_confirms_nothing(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(1);
     struct message_in *message = say(1);
     message->response_count = 1;
@@ -53,17 +51,15 @@ static void test_an_unexpected_echo_confirms_nothing(void **unused)
     free(core);
 }
 
-static void test_no_incarnation_is_not_a_dead_one(void **unused)
+static void test_no_incarnation_is_not_a_dead_one(void **)
 {
-    (void)unused;
     struct core *core = new_core();
     assert_false(core_incarnation_is_dead(core, 1, 0));
     free(core);
 }
 
-static void test_an_echo_of_what_is_confirmed_changes_nothing(void **unused)
+static void test_an_echo_of_what_is_confirmed_changes_nothing(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(1);
     struct record former = record_of(1, 1, VIP_HOLDING);
     former.incarnation = 33; /* recorded in a life that this node never saw */
@@ -115,9 +111,8 @@ static bool shows_node_1_to_its_name(void)
 }
 
 /* Two run under the name of node 1: who is not believed is shown the record of the other [R24]. */
-static void test_a_doubt_that_ends_well_shows_who_is_believed_once_per_spacing(void **unused)
+static void test_a_doubt_that_ends_well_shows_who_is_believed_once_per_spacing(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     doubt(core, 1);
     settle_doubt(core);
@@ -129,9 +124,8 @@ static void test_a_doubt_that_ends_well_shows_who_is_believed_once_per_spacing(v
     free(core);
 }
 
-static void test_a_doubt_that_came_through_a_relay_or_about_the_dead_shows_nothing(void **unused)
+static void test_a_doubt_that_came_through_a_relay_or_about_the_dead_shows_nothing(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     doubt(core, 2);
     settle_doubt(core);
@@ -166,9 +160,8 @@ static bool answers_who_asks_about_this_node(struct core *core, uint64_t challen
 
 /* Who passes it on sends it to every machine of the name, and it may take longer than the answer of
  * another one. That one would seem to have been told [SPEC R24]. */
-static void test_an_own_ask_that_comes_back_is_not_that_of_another_one(void **unused)
+static void test_an_own_ask_that_comes_back_is_not_that_of_another_one(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     struct message_in *message = say(1);
     message->record_count = 1;
@@ -202,9 +195,8 @@ static uint64_t seq_after_echo(uint64_t fresh, uint64_t seq)
 }
 
 /* Somebody may have recorded what the same life said earlier. */
-static void test_an_echo_makes_no_older_record_fresh(void **unused)
+static void test_an_echo_makes_no_older_record_fresh(void **)
 {
-    (void)unused;
     assert_int_equal(seq_after_echo(9, 8), 8);
     assert_int_equal(seq_after_echo(9, 9), 9);
     assert_int_equal(seq_after_echo(9, 7), 8);
@@ -212,9 +204,8 @@ static void test_an_echo_makes_no_older_record_fresh(void **unused)
     assert_int_equal(seq_after_echo(0, 1), 1);
 }
 
-static void test_echoes_that_concern_unknown_nodes_are_not_passed_on(void **unused)
+static void test_echoes_that_concern_unknown_nodes_are_not_passed_on(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     const struct response responses[] = {
         {.node = 4242, .incarnation = 1, .seq = 1, .challenger = 1002, .challenge = 1},
@@ -229,9 +220,8 @@ static void test_echoes_that_concern_unknown_nodes_are_not_passed_on(void **unus
 }
 
 /* The way to the asker leads back to where the echo came from: it would go round. */
-static void test_an_echo_is_not_sent_back_to_its_relay(void **unused)
+static void test_an_echo_is_not_sent_back_to_its_relay(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(3);
     core->members[3].via = 2;
     core->members[3].direct = (struct mono){0};
@@ -247,9 +237,8 @@ static void test_an_echo_is_not_sent_back_to_its_relay(void **unused)
 }
 
 /* Four echoes go back to one asker: a fifth has no room, and is not written beyond it. */
-static void test_what_has_no_room_is_left_out(void **unused)
+static void test_what_has_no_room_is_left_out(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(6);
     struct message_in *message = say(1);
     for (uint8_t i = 0; i < MESSAGE_RESPONSES_MAX; i++) {
@@ -272,9 +261,8 @@ static void test_what_has_no_room_is_left_out(void **unused)
 
 /* --- asks --- */
 
-static void test_an_ask_goes_to_its_target_and_nowhere_else(void **unused)
+static void test_an_ask_goes_to_its_target_and_nowhere_else(void **)
 {
-    (void)unused;
     const struct {
         const char *what;
         uint32_t target;
@@ -307,9 +295,8 @@ static void test_an_ask_goes_to_its_target_and_nowhere_else(void **unused)
     }
 }
 
-static void test_who_has_not_proved_to_run_has_no_ask_passed_on(void **unused)
+static void test_who_has_not_proved_to_run_has_no_ask_passed_on(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     struct message_in *message = say(3);
     message->challenge_count = 1;
@@ -319,9 +306,8 @@ static void test_who_has_not_proved_to_run_has_no_ask_passed_on(void **unused)
     free(core);
 }
 
-static void test_an_ask_is_passed_on_once_per_half_a_spacing(void **unused)
+static void test_an_ask_is_passed_on_once_per_half_a_spacing(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(2);
     for (unsigned i = 0; i < 2; i++) {
         struct message_in *message = say(1);
@@ -335,9 +321,8 @@ static void test_an_ask_is_passed_on_once_per_half_a_spacing(void **unused)
 }
 
 /* More strangers in one datagram than asks fit into one. */
-static void test_asks_beyond_what_a_datagram_carries_wait(void **unused)
+static void test_asks_beyond_what_a_datagram_carries_wait(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(1);
     struct message_in *message = say(1);
     for (uint8_t node = 2; node < 8; node++) {
@@ -349,9 +334,8 @@ static void test_asks_beyond_what_a_datagram_carries_wait(void **unused)
     free(core);
 }
 
-static void test_asks_for_many_nodes_behind_one_relay_go_there_together(void **unused)
+static void test_asks_for_many_nodes_behind_one_relay_go_there_together(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(7);
     struct message_in *message = say(1);
     for (uint8_t i = 0; i < MESSAGE_CHALLENGES_MAX; i++) {
@@ -365,9 +349,8 @@ static void test_asks_for_many_nodes_behind_one_relay_go_there_together(void **u
     free(core);
 }
 
-static void test_no_ask_goes_through_a_relay_that_is_dead(void **unused)
+static void test_no_ask_goes_through_a_relay_that_is_dead(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(3);
     core->members[3].via = 2;
     core->members[3].direct = (struct mono){0};
@@ -383,9 +366,8 @@ static void test_no_ask_goes_through_a_relay_that_is_dead(void **unused)
 }
 
 /* Its own asks have filled the datagram to a node that also asks about itself. */
-static void test_an_ask_that_has_no_room_is_left_out_and_may_come_again(void **unused)
+static void test_an_ask_that_has_no_room_is_left_out_and_may_come_again(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(1);
     struct message_in *message = say(1);
     for (uint8_t node = 2; node < 2 + MESSAGE_CHALLENGES_MAX; node++) {
@@ -414,9 +396,8 @@ static void say_own_name(struct core *core, uint64_t incarnation)
     deliver(core);
 }
 
-static void test_another_daemon_of_this_name_is_asked_and_its_proof_stops_this_one(void **unused)
+static void test_another_daemon_of_this_name_is_asked_and_its_proof_stops_this_one(void **)
 {
-    (void)unused;
     struct core *core = core_that_hears(1);
     say_own_name(core, 1); /* its own record, come round */
     assert_true(!sends_to(1) || actions.out[1].challenge_count == 0);
@@ -449,9 +430,8 @@ static void test_another_daemon_of_this_name_is_asked_and_its_proof_stops_this_o
 
 /* --- records --- */
 
-static void test_a_record_that_does_not_count_changes_nothing(void **unused)
+static void test_a_record_that_does_not_count_changes_nothing(void **)
 {
-    (void)unused;
     const struct {
         const char *what;
         uint8_t peer;
@@ -484,9 +464,8 @@ static void test_a_record_that_does_not_count_changes_nothing(void **unused)
 }
 
 /* What an election looks at is looked at in the very step in which it changes. */
-static void test_a_record_that_means_something_else_moves_the_election_at_once(void **unused)
+static void test_a_record_that_means_something_else_moves_the_election_at_once(void **)
 {
-    (void)unused;
     enum what {
         NOTHING,
         PRIORITY,
@@ -531,9 +510,8 @@ static struct core *core_with_a_dead_node(void)
     return core;
 }
 
-static void test_a_record_that_is_overdue_raises_no_dead_node(void **unused)
+static void test_a_record_that_is_overdue_raises_no_dead_node(void **)
 {
-    (void)unused;
     struct core *core = core_with_a_dead_node();
     struct record record = record_of(1, 2, VIP_HOLDING);
     core->members[1].heard = (struct mono){0};
@@ -546,9 +524,8 @@ static void test_a_record_that_is_overdue_raises_no_dead_node(void **unused)
 }
 
 /* Somebody may have held back what a node that is dead too had to say of it [SPEC R38]. */
-static void test_a_relay_that_is_dead_raises_no_dead_node(void **unused)
+static void test_a_relay_that_is_dead_raises_no_dead_node(void **)
 {
-    (void)unused;
     struct core *core = core_with_a_dead_node();
     struct record relay = record_of(2, 1, VIP_STANDBY);
     struct record record = record_of(1, 2, VIP_HOLDING);
@@ -567,9 +544,8 @@ static void test_a_relay_that_is_dead_raises_no_dead_node(void **unused)
 }
 
 /* What is passed on for others leaves the question to a node that is back its own time. */
-static void test_a_node_that_is_back_is_asked_whatever_others_ask_it(void **unused)
+static void test_a_node_that_is_back_is_asked_whatever_others_ask_it(void **)
 {
-    (void)unused;
     struct core *core = core_with_a_dead_node();
     struct record record = record_of(1, 2, VIP_STANDBY);
     core->members[1].queried = core->now;
@@ -582,9 +558,8 @@ static void test_a_node_that_is_back_is_asked_whatever_others_ask_it(void **unus
 }
 
 /* An answer names the asker's own clock: one that names the future was made up. */
-static void test_an_answer_from_the_future_is_none(void **unused)
+static void test_an_answer_from_the_future_is_none(void **)
 {
-    (void)unused;
     struct core *core = core_with_a_dead_node();
     uint8_t samples = core->members[1].samples;
     struct message_in *message = say(1);
@@ -599,9 +574,8 @@ static void test_an_answer_from_the_future_is_none(void **unused)
 
 /* A node that was frozen answers all that it was asked meanwhile, and its next death must not be
  * noticed later for that [SPEC R15]. */
-static void test_an_answer_to_a_question_of_before_the_death_measures_nothing(void **unused)
+static void test_an_answer_to_a_question_of_before_the_death_measures_nothing(void **)
 {
-    (void)unused;
     struct core *core = core_with_a_dead_node();
     uint8_t samples = core->members[1].samples;
     struct message_in *message = say(1);

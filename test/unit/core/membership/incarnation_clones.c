@@ -78,14 +78,13 @@ static void copy_one(const struct setting *setting, uint64_t seed)
     cluster_free(cluster);
 }
 
-static void one_of_two_under_a_name_stops(void **unused)
+static void one_of_two_under_a_name_stops(void **)
 {
     static const struct setting settings[] = {
         {2, 0, VIP_AVAILABLE}, {2, 1, VIP_AVAILABLE}, {3, 0, VIP_AVAILABLE}, {3, 2, VIP_AVAILABLE},
         {7, 0, VIP_AVAILABLE}, {7, 3, VIP_AVAILABLE}, {2, 0, VIP_QUORUM},    {3, 0, VIP_QUORUM},
         {3, 1, VIP_QUORUM},    {5, 0, VIP_QUORUM},
     };
-    (void)unused;
     for (unsigned i = 0; i < sizeof settings / sizeof settings[0]; i++) {
         for (uint64_t seed = 1; seed <= SEEDS; seed++) {
             copy_one(&settings[i], seed);

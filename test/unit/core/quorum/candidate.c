@@ -22,9 +22,8 @@ static void refuse_for(struct core *core, uint8_t voter, uint8_t holder, uint32_
     deliver(core);
 }
 
-static void test_only_who_has_not_answered_is_asked_again(void **unused)
+static void test_only_who_has_not_answered_is_asked_again(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(5);
     vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     refuse_for(core, 2, 9, 300);
@@ -36,9 +35,8 @@ static void test_only_who_has_not_answered_is_asked_again(void **unused)
 }
 
 /* 20 ms away: nobody can have answered before 40. */
-static void test_voters_far_away_are_given_the_time_to_answer(void **unused)
+static void test_voters_far_away_are_given_the_time_to_answer(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(3);
     core->members[1].srtt_ns = core->members[2].srtt_ns = 40 * NS_PER_MS;
     meet(core);
@@ -53,9 +51,8 @@ static void test_voters_far_away_are_given_the_time_to_answer(void **unused)
 }
 
 /* A question makes the holder sign a new record; its heartbeat has been answered all the same. */
-static void test_a_heartbeat_that_a_majority_has_answered_is_not_sent_again(void **unused)
+static void test_a_heartbeat_that_a_majority_has_answered_is_not_sent_again(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     tick(core, mono_elapsed(core->beat.next, core->now));
     uint64_t seq = core->record.seq;
@@ -71,9 +68,8 @@ static void test_a_heartbeat_that_a_majority_has_answered_is_not_sent_again(void
     free(core);
 }
 
-static void test_who_hears_of_a_release_asks_those_who_had_refused(void **unused)
+static void test_who_hears_of_a_release_asks_those_who_had_refused(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(5);
     struct record holder = quorum_record(4, 2, VIP_HOLDING);
     meet(core);
@@ -90,9 +86,8 @@ static void test_who_hears_of_a_release_asks_those_who_had_refused(void **unused
 }
 
 /* Datagrams overtake each other: what a voter said before it granted is over. */
-static void test_a_refusal_that_a_grant_overtook_is_out_of_date(void **unused)
+static void test_a_refusal_that_a_grant_overtook_is_out_of_date(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(5);
     uint64_t before = core->record.seq;
     tick(core, T_NS / 8);
@@ -109,9 +104,8 @@ static void test_a_refusal_that_a_grant_overtook_is_out_of_date(void **unused)
 }
 
 /* Its time stands where that of another record stood, which it forgot. */
-static void test_a_grant_for_a_record_whose_time_is_forgotten_is_worth_nothing(void **unused)
+static void test_a_grant_for_a_record_whose_time_is_forgotten_is_worth_nothing(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     uint64_t seq = core->record.seq;
     while (core->record.seq < seq + SENT_MAX) {
@@ -126,9 +120,8 @@ static void test_a_grant_for_a_record_whose_time_is_forgotten_is_worth_nothing(v
     free(core);
 }
 
-static void test_nothing_that_was_granted_before_counts_for_a_new_claim(void **unused)
+static void test_nothing_that_was_granted_before_counts_for_a_new_claim(void **)
 {
-    (void)unused;
     struct lease lease;
     memset(&lease, 0, sizeof lease);
     lease.granted[1] = lease.former_granted[2] = (struct mono){5}; /* in whichever set */
@@ -138,9 +131,8 @@ static void test_nothing_that_was_granted_before_counts_for_a_new_claim(void **u
 }
 
 /* The file has a shorter lease from now on. The deadlines that it gives were longer until then. */
-static void test_a_holder_holds_on_with_a_shorter_lease(void **unused)
+static void test_a_holder_holds_on_with_a_shorter_lease(void **)
 {
-    (void)unused;
     struct core_config config = quorum_config(3);
     config.vips[0].lease_ns = 25 * LEASE_NS;
     struct core *core = serve_core(&config);
@@ -160,9 +152,8 @@ static void test_a_holder_holds_on_with_a_shorter_lease(void **unused)
 }
 
 /* It refused, and then the vote was free: it votes unasked, and is asked on. */
-static void test_who_has_granted_after_all_is_asked_again(void **unused)
+static void test_who_has_granted_after_all_is_asked_again(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(5);
     refuse_for(core, 1, 9, 10000);
     vote_at(core, 1, core->record.seq, VOTE_GRANTED);
@@ -173,9 +164,8 @@ static void test_who_has_granted_after_all_is_asked_again(void **unused)
 }
 
 /* Nobody is asked again before the wire is silent, and the daemon sleeps until then [SPEC R66]. */
-static void test_a_claimant_that_asks_the_wire_sleeps_meanwhile(void **unused)
+static void test_a_claimant_that_asks_the_wire_sleeps_meanwhile(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(3);
     core->arbiters[0].ever_held = false;
     meet(core);
@@ -206,9 +196,8 @@ static void say_unheard(struct core *core, uint64_t seq)
     }
 }
 
-static void test_who_is_not_heard_by_a_majority_does_not_claim(void **unused)
+static void test_who_is_not_heard_by_a_majority_does_not_claim(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(3);
     say_unheard(core, 1);
     assert_false(sees_majority(core));
@@ -220,9 +209,8 @@ static void test_who_is_not_heard_by_a_majority_does_not_claim(void **unused)
 }
 
 /* A relay passes on records, and no votes. */
-static void test_who_hears_the_majority_through_others_does_not_claim(void **unused)
+static void test_who_hears_the_majority_through_others_does_not_claim(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(5);
     meet(core);
     for (uint8_t node = 2; node < 5; node++) {
@@ -235,9 +223,8 @@ static void test_who_hears_the_majority_through_others_does_not_claim(void **unu
 }
 
 /* A path has healed: their last records are from before. Their votes come, so they hear it. */
-static void test_a_holder_sees_the_majority_that_votes_for_it(void **unused)
+static void test_a_holder_sees_the_majority_that_votes_for_it(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     say_unheard(core, 2);
     assert_true(sees_majority(core));
@@ -246,9 +233,8 @@ static void test_a_holder_sees_the_majority_that_votes_for_it(void **unused)
 }
 
 /* Node 1 has released the VIP to this node, and wants it back [SPEC R65]. */
-static void test_a_claimant_gives_up_after_a_lease_of_split_votes(void **unused)
+static void test_a_claimant_gives_up_after_a_lease_of_split_votes(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     const struct mono began = core->now;
     for (uint64_t seq = 2; core->arbiters[0].state == VIP_CLAIMING && seq < 100; seq++) {
@@ -266,9 +252,8 @@ static void test_a_claimant_gives_up_after_a_lease_of_split_votes(void **unused)
 }
 
 /* The voters may have restarted, and then abstain for the claimant too [SPEC R105]. */
-static void test_a_holder_without_fresh_votes_does_not_release_to_a_preferred_node(void **unused)
+static void test_a_holder_without_fresh_votes_does_not_release_to_a_preferred_node(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     tick(core, mono_elapsed(core->beat.next, core->now));
     struct record claimant = quorum_record(1, 2, VIP_CLAIMING);

@@ -81,10 +81,8 @@ static void wait_lease(struct core *core)
     tick(core, lease_with_drift_ns(LEASE_NS));
 }
 
-static void test_a_change_is_done_when_majorities_of_both_sets_have_had_it_for_a_lease(
-    void **unused)
+static void test_a_change_is_done_when_majorities_of_both_sets_have_had_it_for_a_lease(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     assert_false(core->voters.changing);
     reload(core, 4, OWN);
@@ -103,10 +101,9 @@ static void test_a_change_is_done_when_majorities_of_both_sets_have_had_it_for_a
     free(core);
 }
 
-static void test_the_view_names_the_former_voters_until_the_change_is_done(void **unused)
+static void test_the_view_names_the_former_voters_until_the_change_is_done(void **)
 {
     struct vip_view view;
-    (void)unused;
     struct core *core = core_with(3);
     reload(core, 4, OWN);
     core_view_vip(core, 0, core->now, &view);
@@ -122,9 +119,8 @@ static void test_the_view_names_the_former_voters_until_the_change_is_done(void 
 }
 
 /* This node's own leases were always shorter, but another one's may not have been. */
-static void test_a_change_waits_for_the_longest_promise_that_any_voter_may_have_made(void **unused)
+static void test_a_change_waits_for_the_longest_promise_that_any_voter_may_have_made(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     reload_with(core, 4, OWN, 10 * NS_PER_S);
     answer(core, 3, 1, OWN);
@@ -136,9 +132,8 @@ static void test_a_change_waits_for_the_longest_promise_that_any_voter_may_have_
     free(core);
 }
 
-static void test_what_lay_under_way_is_no_word_of_the_new_set(void **unused)
+static void test_what_lay_under_way_is_no_word_of_the_new_set(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     struct record record = record_with(1, 2, OWN);
     reload(core, 4, OWN);
@@ -160,9 +155,8 @@ static void test_what_lay_under_way_is_no_word_of_the_new_set(void **unused)
     free(core);
 }
 
-static void test_next_change_waits_and_may_only_be_taken_back(void **unused)
+static void test_next_change_waits_and_may_only_be_taken_back(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     assert_int_equal(may_have(core, 4, OWN), VOTERS_ALLOWED);
     reload(core, 4, OWN);
@@ -180,9 +174,8 @@ static void test_next_change_waits_and_may_only_be_taken_back(void **unused)
     free(core);
 }
 
-static void test_next_change_waits_for_a_live_node_that_lags(void **unused)
+static void test_next_change_waits_for_a_live_node_that_lags(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     struct record record = record_with(2, 2, 9);
     hear(core, 2, &record);
@@ -203,9 +196,8 @@ static struct vote vote_for(struct core *core, uint8_t node, uint64_t seq)
     return actions.out[node].grant.votes[0];
 }
 
-static void test_a_vote_says_for_which_set_it_counts(void **unused)
+static void test_a_vote_says_for_which_set_it_counts(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     uint32_t former = core->voters.hash;
     reload(core, 4, OWN);
@@ -230,9 +222,8 @@ static void grant(const struct core *core, struct lease *lease, uint8_t voter, u
     electorate_grant(core, lease, &ballot);
 }
 
-static void test_majorities_of_both_sets_are_needed_while_it_changes(void **unused)
+static void test_majorities_of_both_sets_are_needed_while_it_changes(void **)
 {
-    (void)unused;
     struct core *core = core_with(4);
     uint32_t former = core->voters.hash;
     reload(core, 5, OWN);
@@ -257,9 +248,8 @@ static void test_majorities_of_both_sets_are_needed_while_it_changes(void **unus
     free(core);
 }
 
-static void test_what_was_promised_stays_promised(void **unused)
+static void test_what_was_promised_stays_promised(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     struct claim claim = {.node = 1002, .incarnation = 502, .seq = 5, .lease_ns = LEASE_NS};
     assert_true(lease_promise(&core->leases[0].promise, &claim, core->vote_now));
@@ -270,9 +260,8 @@ static void test_what_was_promised_stays_promised(void **unused)
 }
 
 /* It may be cut off, and hold the VIP for as long as it was promised. */
-static void test_what_was_promised_to_a_node_that_goes_stays_promised(void **unused)
+static void test_what_was_promised_to_a_node_that_goes_stays_promised(void **)
 {
-    (void)unused;
     struct core *core = core_with(4);
     assert_int_equal(vote_for(core, 3, 5).answer, VOTE_GRANTED);
     reload(core, 3, OWN);
@@ -285,9 +274,8 @@ static void test_what_was_promised_to_a_node_that_goes_stays_promised(void **unu
 }
 
 /* It went and came back, to another slot, and is the same claimant. */
-static void test_a_promise_is_renewed_by_a_node_that_came_back(void **unused)
+static void test_a_promise_is_renewed_by_a_node_that_came_back(void **)
 {
-    (void)unused;
     struct core *core = core_with(4);
     assert_int_equal(vote_for(core, 3, 5).answer, VOTE_GRANTED);
     reload(core, 3, OWN);
@@ -304,9 +292,8 @@ static void test_a_promise_is_renewed_by_a_node_that_came_back(void **unused)
 }
 
 /* Its grants of before count as those of the former set. */
-static void test_a_holder_holds_on_through_the_change(void **unused)
+static void test_a_holder_holds_on_through_the_change(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     struct lease *lease = &core->leases[0];
     grant(core, lease, 0, core->voters.hash);
@@ -320,9 +307,8 @@ static void test_a_holder_holds_on_through_the_change(void **unused)
 }
 
 /* Four nodes; one file leaves node 3 out, and another one, at the same time, node 0. */
-static void test_two_files_that_leave_out_another_node_each_make_no_two_majorities(void **unused)
+static void test_two_files_that_leave_out_another_node_each_make_no_two_majorities(void **)
 {
-    (void)unused;
     struct core *core = core_with(4);
     struct lease *lease = &core->leases[0];
     grant(core, lease, 0, core->voters.hash);
@@ -336,9 +322,8 @@ static void test_two_files_that_leave_out_another_node_each_make_no_two_majoriti
     free(core);
 }
 
-static void test_who_left_is_missed_by_the_majority_that_has_to_adopt_a_change(void **unused)
+static void test_who_left_is_missed_by_the_majority_that_has_to_adopt_a_change(void **)
 {
-    (void)unused;
     struct core *core = core_with(4);
     reload(core, 3, OWN);
     assert_int_equal(electorate_needed(core), 3);
@@ -353,9 +338,8 @@ static void test_who_left_is_missed_by_the_majority_that_has_to_adopt_a_change(v
 }
 
 /* It would lose the VIP while the file is on its way to them. */
-static void test_who_is_settled_may_count_those_that_lag_with_both_sets(void **unused)
+static void test_who_is_settled_may_count_those_that_lag_with_both_sets(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     uint32_t former = core->voters.hash;
     reload(core, 4, OWN);
@@ -376,9 +360,8 @@ static void grant_now(struct core *core, uint8_t voter, uint32_t voters)
     electorate_grant(core, &core->leases[0], &ballot);
 }
 
-static void test_next_change_waits_while_votes_for_the_former_set_are_needed(void **unused)
+static void test_next_change_waits_while_votes_for_the_former_set_are_needed(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     reload(core, 4, OWN);
     answer(core, 1, 2, OWN);
@@ -398,9 +381,8 @@ static void test_next_change_waits_while_votes_for_the_former_set_are_needed(voi
     free(core);
 }
 
-static void test_next_change_waits_for_a_settled_majority_of_the_next_set_too(void **unused)
+static void test_next_change_waits_for_a_settled_majority_of_the_next_set_too(void **)
 {
-    (void)unused;
     struct core *core = core_with(2);
     reload(core, 3, OWN);
     answer(core, 1, 2, OWN);
@@ -414,9 +396,8 @@ static void test_next_change_waits_for_a_settled_majority_of_the_next_set_too(vo
     free(core);
 }
 
-static void test_each_change_is_adopted_anew(void **unused)
+static void test_each_change_is_adopted_anew(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     reload(core, 4, OWN);
     answer(core, 1, 2, OWN);
@@ -432,9 +413,8 @@ static void test_each_change_is_adopted_anew(void **unused)
 
 /* Three sets that follow each other: the first one may be a neighbour of what the last is none of.
  */
-static void test_what_was_granted_for_the_set_before_the_former_one_does_not_count(void **unused)
+static void test_what_was_granted_for_the_set_before_the_former_one_does_not_count(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     uint32_t first = core->voters.hash;
     reload(core, 4, OWN);
@@ -453,9 +433,8 @@ static void test_what_was_granted_for_the_set_before_the_former_one_does_not_cou
 }
 
 /* The record with it may have been signed that long before. */
-static void test_an_answer_just_after_the_change_may_tell_of_before(void **unused)
+static void test_an_answer_just_after_the_change_may_tell_of_before(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     uint64_t changed_ns = core->now.ns;
     reload(core, 4, OWN);
@@ -471,9 +450,8 @@ static void test_an_answer_just_after_the_change_may_tell_of_before(void **unuse
     free(core);
 }
 
-static void test_a_change_waits_by_the_slower_clock(void **unused)
+static void test_a_change_waits_by_the_slower_clock(void **)
 {
-    (void)unused;
     struct core *core = core_with(3);
     reload(core, 4, OWN);
     answer(core, 1, 2, OWN);
@@ -489,15 +467,13 @@ static void test_a_change_waits_by_the_slower_clock(void **unused)
 }
 
 /* Two clocks may be 1 % wrong each: who promised for a lease may go on for longer than that. */
-static void test_a_lease_of_another_clock_lasts_longer_than_its_own(void **unused)
+static void test_a_lease_of_another_clock_lasts_longer_than_its_own(void **)
 {
-    (void)unused;
     assert_in_range(lease_with_drift_ns(10 * NS_PER_S), 10202 * NS_PER_MS, 10203 * NS_PER_MS);
 }
 
-static void test_without_a_vip_in_mode_quorum_nodes_come_together(void **unused)
+static void test_without_a_vip_in_mode_quorum_nodes_come_together(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct core_config two = config;
     two.node_count = 2;

@@ -202,9 +202,8 @@ static void check_one(const struct rollout *rollout, uint64_t seed)
     }
 }
 
-static void test_two_never_hold_while_the_voters_change(void **unused)
+static void test_two_never_hold_while_the_voters_change(void **)
 {
-    (void)unused;
     unsigned long first = env_number("VG_SEED", 1);
     unsigned long runs = getenv("VG_SEED") != nullptr ? 1 : env_number("VG_RUNS", 30);
     unsigned long changes = 0;

@@ -11,9 +11,8 @@
 
 /* --- the voter --- */
 
-static void test_a_voter_promises_its_vote_once_and_says_to_whom(void **unused)
+static void test_a_voter_promises_its_vote_once_and_says_to_whom(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record first = quorum_record(1, 2, VIP_CLAIMING);
@@ -32,9 +31,8 @@ static void test_a_voter_promises_its_vote_once_and_says_to_whom(void **unused)
     free(core);
 }
 
-static void test_a_promise_ends_with_the_lease_that_the_claim_names(void **unused)
+static void test_a_promise_ends_with_the_lease_that_the_claim_names(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record first = quorum_record(1, 2, VIP_HOLDING);
@@ -50,9 +48,8 @@ static void test_a_promise_ends_with_the_lease_that_the_claim_names(void **unuse
     free(core);
 }
 
-static void test_only_a_question_straight_from_the_claimant_is_a_claim(void **unused)
+static void test_only_a_question_straight_from_the_claimant_is_a_claim(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record record = quorum_record(1, 2, VIP_CLAIMING);
@@ -64,9 +61,8 @@ static void test_only_a_question_straight_from_the_claimant_is_a_claim(void **un
     free(core);
 }
 
-static void test_a_release_frees_the_vote_and_an_older_one_does_not(void **unused)
+static void test_a_release_frees_the_vote_and_an_older_one_does_not(void **)
 {
-    (void)unused;
     struct promise promise = {.holder = ID_NONE};
     struct claim claim = {.node = 1, .incarnation = 9, .seq = 5, .lease_ns = LEASE_NS};
     struct mono now = {NS_PER_S};
@@ -83,9 +79,8 @@ static void test_a_release_frees_the_vote_and_an_older_one_does_not(void **unuse
     assert_false(lease_is_promised(&promise, now));
 }
 
-static void test_a_fault_frees_the_vote_and_a_restart_does_not(void **unused)
+static void test_a_fault_frees_the_vote_and_a_restart_does_not(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record first = quorum_record(1, 2, VIP_HOLDING);
@@ -106,9 +101,8 @@ static void test_a_fault_frees_the_vote_and_a_restart_does_not(void **unused)
 }
 
 /* Its own vote: not before the kernel's word, and then in the datagram that says fault. */
-static void test_who_is_in_fault_gives_its_vote_away(void **unused)
+static void test_who_is_in_fault_gives_its_vote_away(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     assert_true(core->arbiters[0].adding);
@@ -125,9 +119,8 @@ static void test_who_is_in_fault_gives_its_vote_away(void **unused)
 }
 
 /* It has ordered nothing: another host answers. */
-static void test_who_finds_the_address_used_gives_its_vote_away(void **unused)
+static void test_who_finds_the_address_used_gives_its_vote_away(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(3);
     core->arbiters[0].ever_held = false;
     meet(core);
@@ -142,9 +135,8 @@ static void test_who_finds_the_address_used_gives_its_vote_away(void **unused)
     free(core);
 }
 
-static void test_who_is_elected_gets_the_vote_with_the_release(void **unused)
+static void test_who_is_elected_gets_the_vote_with_the_release(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record first = quorum_record(2, 2, VIP_HOLDING);
@@ -162,9 +154,8 @@ static void test_who_is_elected_gets_the_vote_with_the_release(void **unused)
     free(core);
 }
 
-static void test_who_leaves_frees_the_vote(void **unused)
+static void test_who_leaves_frees_the_vote(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record first = quorum_record(1, 2, VIP_HOLDING);
@@ -177,9 +168,8 @@ static void test_who_leaves_frees_the_vote(void **unused)
     free(core);
 }
 
-static void test_a_restarted_voter_abstains(void **unused)
+static void test_a_restarted_voter_abstains(void **)
 {
-    (void)unused;
     struct core_config config = quorum_config(5);
     config.vips[0].candidates = ~UINT64_C(1);
     config.abstain_ns = NS_PER_S;
@@ -197,9 +187,8 @@ static void test_a_restarted_voter_abstains(void **unused)
     free(core);
 }
 
-static void test_a_lease_that_is_too_long_or_another_mode_is_refused(void **unused)
+static void test_a_lease_that_is_too_long_or_another_mode_is_refused(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record record = quorum_record(1, 2, VIP_CLAIMING);
@@ -218,9 +207,8 @@ static void test_a_lease_that_is_too_long_or_another_mode_is_refused(void **unus
 
 /* Which a file may have beside it. The note by which this host remembers for how long it has voted
  * knows of those in mode quorum only. */
-static void test_the_lease_of_a_vip_in_mode_available_allows_no_longer_promise(void **unused)
+static void test_the_lease_of_a_vip_in_mode_available_allows_no_longer_promise(void **)
 {
-    (void)unused;
     struct core_config config = quorum_config(3);
     config.vip_count = 2;
     config.vips[1] = config.vips[0];
@@ -235,9 +223,8 @@ static void test_the_lease_of_a_vip_in_mode_available_allows_no_longer_promise(v
     free(core);
 }
 
-static void test_a_grant_counts_from_the_moment_when_the_claim_was_sent(void **unused)
+static void test_a_grant_counts_from_the_moment_when_the_claim_was_sent(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     uint64_t seq = core->record.seq;
     struct mono sent = core->voting.sent[seq % SENT_MAX].at;
@@ -250,9 +237,8 @@ static void test_a_grant_counts_from_the_moment_when_the_claim_was_sent(void **u
     free(core);
 }
 
-static void test_a_majority_is_of_distinct_voters(void **unused)
+static void test_a_majority_is_of_distinct_voters(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(5);
     for (unsigned i = 0; i < 5; i++) {
         vote_at(core, 1, core->record.seq, VOTE_GRANTED);
@@ -264,9 +250,8 @@ static void test_a_majority_is_of_distinct_voters(void **unused)
     free(core);
 }
 
-static void test_the_oldest_of_the_newest_majority_decides(void **unused)
+static void test_the_oldest_of_the_newest_majority_decides(void **)
 {
-    (void)unused;
     struct lease lease;
     memset(&lease, 0, sizeof lease);
     const uint64_t sent_ms[5] = {500, 100, 400, 300, 200};
@@ -282,18 +267,16 @@ static void test_the_oldest_of_the_newest_majority_decides(void **unused)
     assert_int_equal(lease_end(lease_sent(&lease, 5), LEASE_NS).ns, 300 * NS_PER_MS + USABLE_NS);
 }
 
-static void test_a_lease_is_used_for_less_than_it_was_promised_for(void **unused)
+static void test_a_lease_is_used_for_less_than_it_was_promised_for(void **)
 {
-    (void)unused;
     /* 1 % of both clocks, and 20 ms; of a short one an eighth. */
     assert_in_range(lease_usable_ns(400 * NS_PER_MS), 372 * NS_PER_MS, 373 * NS_PER_MS);
     assert_in_range(lease_usable_ns(10 * NS_PER_S), 9781 * NS_PER_MS, 9783 * NS_PER_MS);
     assert_in_range(lease_usable_ns(40 * NS_PER_MS), 34 * NS_PER_MS, 35 * NS_PER_MS);
 }
 
-static void test_what_other_voters_count_does_not_count(void **unused)
+static void test_what_other_voters_count_does_not_count(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     struct message_in *message = say(1);
     message->grant = (struct grant){.incarnation = 1,
@@ -316,9 +299,8 @@ static void test_what_other_voters_count_does_not_count(void **unused)
     free(core);
 }
 
-static void test_a_grant_of_before_the_release_is_worth_nothing(void **unused)
+static void test_a_grant_of_before_the_release_is_worth_nothing(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     uint64_t before = core->record.seq;
     vote_at(core, 2, before, VOTE_GRANTED);
@@ -342,9 +324,8 @@ static void test_a_grant_of_before_the_release_is_worth_nothing(void **unused)
 }
 
 /* A deadline that stays in the past would wake the daemon ten thousand times a second. */
-static void test_a_holder_sleeps_until_there_is_something_to_do(void **unused)
+static void test_a_holder_sleeps_until_there_is_something_to_do(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     unsigned timers = 0;
     uint64_t end_ns = core->now.ns + NS_PER_S;
@@ -358,9 +339,8 @@ static void test_a_holder_sleeps_until_there_is_something_to_do(void **unused)
     free(core);
 }
 
-static void test_the_keeper_gets_the_end_of_the_lease(void **unused)
+static void test_the_keeper_gets_the_end_of_the_lease(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     tick(core, T_NS);
     struct mono sent = core->claim_now;
@@ -372,9 +352,8 @@ static void test_the_keeper_gets_the_end_of_the_lease(void **unused)
     free(core);
 }
 
-static void test_who_loses_the_majority_stops_holding_by_itself(void **unused)
+static void test_who_loses_the_majority_stops_holding_by_itself(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     struct mono until = core->arbiters[0].until;
     run(core, LEASE_NS);
@@ -384,9 +363,8 @@ static void test_who_loses_the_majority_stops_holding_by_itself(void **unused)
     free(core);
 }
 
-static void test_a_heartbeat_that_no_majority_answers_is_sent_again_with_a_new_seq(void **unused)
+static void test_a_heartbeat_that_no_majority_answers_is_sent_again_with_a_new_seq(void **)
 {
-    (void)unused;
     struct core *core = holding_core(3);
     tick(core, T_NS);
     uint64_t seq = core->record.seq;
@@ -401,9 +379,8 @@ static void test_a_heartbeat_that_no_majority_answers_is_sent_again_with_a_new_s
     free(core);
 }
 
-static void test_who_asks_in_vain_makes_room(void **unused)
+static void test_who_asks_in_vain_makes_room(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     run(core, 3 * T_NS);
     assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
@@ -419,9 +396,8 @@ static void test_who_asks_in_vain_makes_room(void **unused)
 
 /* The vote came with the release, for a record so new that none had to be signed since: its own
  * vote must not wait for the next heartbeat. */
-static void test_a_released_vip_is_taken_with_its_own_vote_at_once(void **unused)
+static void test_a_released_vip_is_taken_with_its_own_vote_at_once(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(2);
     struct record holder = quorum_record(1, 1, VIP_HOLDING);
     assert_answer(asked(core, &holder), VOTE_GRANTED);
@@ -440,9 +416,8 @@ static void test_a_released_vip_is_taken_with_its_own_vote_at_once(void **unused
     free(core);
 }
 
-static void test_a_refused_claimant_asks_again_when_the_promise_has_ended(void **unused)
+static void test_a_refused_claimant_asks_again_when_the_promise_has_ended(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     for (uint8_t voter = 1; voter < 3; voter++) {
         struct message_in *message = say(voter);
@@ -460,9 +435,8 @@ static void test_a_refused_claimant_asks_again_when_the_promise_has_ended(void *
 }
 
 /* The voter may have promised to a newer claim of that node, of which this one has not heard. */
-static void test_a_voter_is_not_shown_a_release_for_ever(void **unused)
+static void test_a_voter_is_not_shown_a_release_for_ever(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     unsigned shown = 0;
     for (unsigned i = 0; i < 20; i++) {
@@ -483,9 +457,8 @@ static void test_a_voter_is_not_shown_a_release_for_ever(void **unused)
     free(core);
 }
 
-static void test_a_dead_voter_is_not_waited_for(void **unused)
+static void test_a_dead_voter_is_not_waited_for(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     core->members[2].state = MEMBER_DEAD;
     struct message_in *message = say(1);
@@ -499,9 +472,8 @@ static void test_a_dead_voter_is_not_waited_for(void **unused)
     free(core);
 }
 
-static void test_only_who_sees_a_majority_is_elected(void **unused)
+static void test_only_who_sees_a_majority_is_elected(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(5);
     struct record record = quorum_record(1, 1, VIP_STANDBY);
     hear(core, 1, &record);
@@ -516,9 +488,8 @@ static void test_only_who_sees_a_majority_is_elected(void **unused)
     free(core);
 }
 
-static void test_a_majority_counts_in_the_step_that_brings_it(void **unused)
+static void test_a_majority_counts_in_the_step_that_brings_it(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(5);
     for (uint8_t node = 1; node <= 2; node++) {
         assert_int_equal(core->arbiters[0].state, VIP_STANDBY);
@@ -531,9 +502,8 @@ static void test_a_majority_counts_in_the_step_that_brings_it(void **unused)
 
 /* --- the clocks --- */
 
-static void test_a_claimants_clock_is_the_faster_and_a_voters_the_slower_one(void **unused)
+static void test_a_claimants_clock_is_the_faster_and_a_voters_the_slower_one(void **)
 {
-    (void)unused;
     struct core *core = quorum_core(3);
     struct mono claim = core->claim_now;
     struct mono vote = core->vote_now;
@@ -553,9 +523,8 @@ static void test_a_claimants_clock_is_the_faster_and_a_voters_the_slower_one(voi
 
 /* The kernel has not answered, this node was not scheduled, and then comes a grant whose time is
  * over. */
-static void test_a_grant_that_comes_after_its_end_moves_no_deadline(void **unused)
+static void test_a_grant_that_comes_after_its_end_moves_no_deadline(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(3);
     vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);

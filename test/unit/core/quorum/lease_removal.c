@@ -17,9 +17,8 @@ static struct core *bounded_core(uint64_t least_ns)
     return core;
 }
 
-static void test_a_lease_with_too_little_left_is_not_worth_an_addition(void **unused)
+static void test_a_lease_with_too_little_left_is_not_worth_an_addition(void **)
 {
-    (void)unused;
     struct core *core = bounded_core(300 * NS_PER_MS);
     uint64_t seq = core->record.seq;
     step(core, 30 * NS_PER_MS, (struct event){.type = EVENT_FRAME});
@@ -42,9 +41,8 @@ static void test_a_lease_with_too_little_left_is_not_worth_an_addition(void **un
 }
 
 /* What came too late is told as gone by nobody but the kernel: no vote is free before that. */
-static void test_no_vote_is_free_while_the_kernel_keeps_what_came_too_late(void **unused)
+static void test_no_vote_is_free_while_the_kernel_keeps_what_came_too_late(void **)
 {
-    (void)unused;
     for (unsigned held = 0; held < 2; held++) {
         struct core *core = held != 0 ? holding_core(3) : claiming_core(3);
         struct record rival = quorum_record(1, 2, VIP_CLAIMING);
@@ -74,9 +72,8 @@ static void test_no_vote_is_free_while_the_kernel_keeps_what_came_too_late(void 
     }
 }
 
-static void test_what_another_program_removes_late_in_a_lease_is_claimed_anew(void **unused)
+static void test_what_another_program_removes_late_in_a_lease_is_claimed_anew(void **)
 {
-    (void)unused;
     struct core *core = bounded_core(200 * NS_PER_MS);
     vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     kernel_says(core, ADDRESS_ADDED, 0);
@@ -102,9 +99,8 @@ static void test_what_another_program_removes_late_in_a_lease_is_claimed_anew(vo
 }
 
 /* The kernel's lifetime has ended before the deadline, for lack of votes and not of time. */
-static void test_a_lifetime_that_could_not_be_renewed_was_the_majoritys_loss(void **unused)
+static void test_a_lifetime_that_could_not_be_renewed_was_the_majoritys_loss(void **)
 {
-    (void)unused;
     struct core *core = bounded_core(200 * NS_PER_MS);
     vote_at(core, 1, core->record.seq, VOTE_GRANTED);
     kernel_says(core, ADDRESS_ADDED, 0);

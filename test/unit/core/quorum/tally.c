@@ -63,9 +63,8 @@ static struct core *holding_core(uint64_t least_ns)
 }
 
 /* It sends nothing; its own vote is for what it has published all the same. */
-static void test_a_cluster_of_one_is_its_own_majority(void **unused)
+static void test_a_cluster_of_one_is_its_own_majority(void **)
 {
-    (void)unused;
     struct core_config config = quorum_config(1);
     struct core *core = serve_core(&config);
     tick(core, 1000);
@@ -80,9 +79,8 @@ static void test_a_cluster_of_one_is_its_own_majority(void **unused)
     free(core);
 }
 
-static void test_a_grant_of_no_record_is_worth_nothing(void **unused)
+static void test_a_grant_of_no_record_is_worth_nothing(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(0);
     grant(core, 1, 0);
     assert_int_equal(lease_granted(&core->leases[0], 1).ns, 0);
@@ -91,18 +89,16 @@ static void test_a_grant_of_no_record_is_worth_nothing(void **unused)
 }
 
 /* Of a former set of three only one node is still configured: its majority is out of reach. */
-static void test_a_set_with_too_few_nodes_left_has_no_majority(void **unused)
+static void test_a_set_with_too_few_nodes_left_has_no_majority(void **)
 {
-    (void)unused;
     struct lease lease = {.granted = {{5}, {7}}};
     assert_int_equal(lease_sent_of(&lease, BIT(0), 2).ns, 0);
     assert_int_equal(lease_sent_of(&lease, BIT(0) | BIT(1), 2).ns, 5);
 }
 
 /* What another program removed is put back; the keeper finds too little left of the lease. */
-static void test_an_address_that_is_put_back_too_late_is_not_held(void **unused)
+static void test_an_address_that_is_put_back_too_late_is_not_held(void **)
 {
-    (void)unused;
     struct core *core = holding_core(200 * NS_PER_MS);
     kernel_says(core, ADDRESS_LOST_FOREIGN, 0);
     assert_int_equal(count(ACTION_ADDRESS_ADD), 1);
@@ -115,9 +111,8 @@ static void test_an_address_that_is_put_back_too_late_is_not_held(void **unused)
 }
 
 /* The kernel is asked, and does not answer; the end of the lease comes first. */
-static void test_a_lease_ends_in_time_while_the_kernel_is_asked(void **unused)
+static void test_a_lease_ends_in_time_while_the_kernel_is_asked(void **)
 {
-    (void)unused;
     struct core *core = holding_core(0);
     struct mono end = core->arbiters[0].until;
     run(core, mono_elapsed(end, core->now) - 25 * NS_PER_MS); /* nobody grants anything more */
@@ -129,9 +124,8 @@ static void test_a_lease_ends_in_time_while_the_kernel_is_asked(void **unused)
     free(core);
 }
 
-static void test_twelve_orders_that_came_too_late_end_the_claim(void **unused)
+static void test_twelve_orders_that_came_too_late_end_the_claim(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(200 * NS_PER_MS);
     for (unsigned i = 0; core->arbiters[0].state == VIP_CLAIMING; i++) {
         assert_true(i <= SUSPICION_ROUNDS);
@@ -151,9 +145,8 @@ static void test_twelve_orders_that_came_too_late_end_the_claim(void **unused)
 
 /* A record says standby of what the voter has promised to it; but the voter has restarted since,
  * and promises nothing. */
-static void test_who_abstains_passes_no_vote_on(void **unused)
+static void test_who_abstains_passes_no_vote_on(void **)
 {
-    (void)unused;
     struct core_config config = quorum_config(3);
     config.vips[0].candidates = ~UINT64_C(1);
     struct core *core = serve_core(&config);
@@ -169,9 +162,8 @@ static void test_who_abstains_passes_no_vote_on(void **unused)
     free(core);
 }
 
-static void test_without_a_vip_in_mode_quorum_any_set_of_nodes_may_follow(void **unused)
+static void test_without_a_vip_in_mode_quorum_any_set_of_nodes_may_follow(void **)
 {
-    (void)unused;
     struct core_config config = default_config();
     struct core *core = serve_core(&config);
     config.node_count -= 7;
@@ -181,9 +173,8 @@ static void test_without_a_vip_in_mode_quorum_any_set_of_nodes_may_follow(void *
 
 /* The same set with another configuration, and then another set: a grant goes out in the name of
  * the former set only to whom that configuration is still the newest [SPEC R102]. */
-static void test_a_grant_names_the_former_set_for_whom_has_the_former_file(void **unused)
+static void test_a_grant_names_the_former_set_for_whom_has_the_former_file(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(0);
     core->voters.former_count = 2;
     core->voters.former_hash = 99;
@@ -198,9 +189,8 @@ static void test_a_grant_names_the_former_set_for_whom_has_the_former_file(void 
 }
 
 /* It knows a former set; but this vote is for neither. */
-static void test_a_vote_for_a_third_set_is_worth_nothing(void **unused)
+static void test_a_vote_for_a_third_set_is_worth_nothing(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(0);
     core->voters.former_count = 2;
     core->voters.former_hash = 99;
@@ -217,9 +207,8 @@ static void test_a_vote_for_a_third_set_is_worth_nothing(void **unused)
 }
 
 /* What the kernel refused is in fault once the kernel has confirmed that nothing is there. */
-static void test_who_is_in_fault_asks_for_no_votes(void **unused)
+static void test_who_is_in_fault_asks_for_no_votes(void **)
 {
-    (void)unused;
     struct core *core = claiming_core(0);
     grant(core, 1, core->record.seq);
     kernel_says(core, ADDRESS_ADD_FAILED, 1);
@@ -229,9 +218,8 @@ static void test_who_is_in_fault_asks_for_no_votes(void **unused)
     free(core);
 }
 
-static void test_a_release_that_waits_for_votes_follows_them_at_once(void **unused)
+static void test_a_release_that_waits_for_votes_follows_them_at_once(void **)
 {
-    (void)unused;
     struct core *core = holding_core(0);
     grant(core, 2, core->record.seq);
     run(core, T_NS);

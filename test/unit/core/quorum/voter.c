@@ -14,9 +14,8 @@ static void pass(struct core *core, uint64_t boot_ns, uint64_t raw_ns)
     core_step(core, &event, &actions);
 }
 
-static void test_a_renewal_with_a_shorter_lease_shortens_no_promise(void **unused)
+static void test_a_renewal_with_a_shorter_lease_shortens_no_promise(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record holder = quorum_record(1, 2, VIP_HOLDING);
@@ -31,9 +30,8 @@ static void test_a_renewal_with_a_shorter_lease_shortens_no_promise(void **unuse
     free(core);
 }
 
-static void test_a_promise_ends_by_the_slower_clock(void **unused)
+static void test_a_promise_ends_by_the_slower_clock(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record holder = quorum_record(2, 2, VIP_HOLDING);
@@ -50,9 +48,8 @@ static void test_a_promise_ends_by_the_slower_clock(void **unused)
     free(core);
 }
 
-static void test_an_abstention_ends_by_the_slower_clock(void **unused)
+static void test_an_abstention_ends_by_the_slower_clock(void **)
 {
-    (void)unused;
     struct core_config config = quorum_config(5);
     config.vips[0].candidates = ~UINT64_C(1);
     config.abstain_ns = NS_PER_S;
@@ -68,9 +65,8 @@ static void test_an_abstention_ends_by_the_slower_clock(void **unused)
 }
 
 /* What it promised before it restarted binds it as a claimant, too. */
-static void test_who_abstains_does_not_vote_for_itself(void **unused)
+static void test_who_abstains_does_not_vote_for_itself(void **)
 {
-    (void)unused;
     struct core_config config = quorum_config(3);
     config.abstain_ns = T_NS;
     struct core *core = serve_core(&config);
@@ -86,9 +82,8 @@ static void test_who_abstains_does_not_vote_for_itself(void **unused)
 }
 
 /* Its kernel may refuse the removal for as long as it likes. */
-static void test_who_is_releasing_keeps_the_vote(void **unused)
+static void test_who_is_releasing_keeps_the_vote(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record holder = quorum_record(1, 2, VIP_HOLDING);
@@ -103,9 +98,8 @@ static void test_who_is_releasing_keeps_the_vote(void **unused)
 }
 
 /* Its daemon was killed; the address may be in its kernel until the lease is over. */
-static void test_another_incarnation_frees_no_vote(void **unused)
+static void test_another_incarnation_frees_no_vote(void **)
 {
-    (void)unused;
     struct core *core = voting_core();
     meet(core);
     struct record holder = quorum_record(1, 2, VIP_HOLDING);

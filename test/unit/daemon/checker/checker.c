@@ -30,7 +30,7 @@ static void add_shell(struct run *run, const char *script)
     add_word(&run->setup.conf, &check->target, script);
 }
 
-static void test_a_program_is_judged_by_its_end(void **state)
+static void test_a_program_is_judged_by_its_end(void **)
 {
     static const struct {
         const char *script;
@@ -50,7 +50,6 @@ static void test_a_program_is_judged_by_its_end(void **state)
     struct run *run = new_run();
     unsigned seen = 0;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         add_shell(run, cases[i].script);
     start(run);
@@ -65,7 +64,7 @@ static void test_a_program_is_judged_by_its_end(void **state)
     finish(run);
 }
 
-static void test_a_program_that_hangs_is_killed_with_its_children(void **state)
+static void test_a_program_that_hangs_is_killed_with_its_children(void **)
 {
     struct run *run = new_run();
     char script[128];
@@ -75,7 +74,6 @@ static void test_a_program_that_hangs_is_killed_with_its_children(void **state)
     FILE *file;
     int pid = 0;
 
-    (void)state;
     assert_true(fd >= 0);
     (void)snprintf(script, sizeof(script), "sleep 1000 & echo $! > %s; sleep 1000", path);
     add_shell(run, script);
@@ -110,7 +108,7 @@ static void test_a_program_that_hangs_is_killed_with_its_children(void **state)
     finish(run);
 }
 
-static void test_tcp_tells_a_listener_from_none(void **state)
+static void test_tcp_tells_a_listener_from_none(void **)
 {
     struct sockaddr_in address = {.sin_family = AF_INET};
     socklen_t length = sizeof(address);
@@ -120,7 +118,6 @@ static void test_tcp_tells_a_listener_from_none(void **state)
     char expected[128];
     unsigned seen = 0;
 
-    (void)state;
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     assert_int_equal(bind(listener, (const struct sockaddr *)&address, sizeof(address)), 0);
     assert_int_equal(getsockname(listener, (struct sockaddr *)&address, &length), 0);
@@ -146,11 +143,10 @@ static void test_tcp_tells_a_listener_from_none(void **state)
     finish(run);
 }
 
-static void test_it_runs_each_check_again_and_says_that_it_lives(void **state)
+static void test_it_runs_each_check_again_and_says_that_it_lives(void **)
 {
     struct run *run = new_run();
 
-    (void)state;
     add_shell(run, "exit 0");
     start(run);
     for (int n = 0; n < 5; n++)
@@ -168,7 +164,7 @@ static off_t size_of(const char *path)
 }
 
 /* Another one comes before it, so that it has another index. */
-static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void **state)
+static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void **)
 {
     char path[] = "/tmp/vipgossip-checker-XXXXXX";
     const int fd = mkstemp(path);
@@ -178,7 +174,6 @@ static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void 
     char script[128];
     int next;
 
-    (void)state;
     assert_true(fd >= 0);
     (void)snprintf(script, sizeof(script), "echo >> %s; sleep 1; echo done", path);
     add_shell(run, script);
@@ -207,12 +202,11 @@ static void test_a_program_runs_on_when_its_check_is_in_the_next_setup_too(void 
     finish(run);
 }
 
-static void test_results_of_another_shape_are_not_valid(void **state)
+static void test_results_of_another_shape_are_not_valid(void **)
 {
     struct ipc_result result = {
         .type = IPC_CHECKER_RESULT, .check = "up", .outcome = IPC_OUTCOME_OK};
 
-    (void)state;
     ipc_text_set(result.detail, sizeof(result.detail), "fine\x01\xff");
     assert_string_equal(result.detail, "fine??");
     assert_true(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));

@@ -66,7 +66,7 @@ static void leave_in_order(void)
     exit(0);
 }
 
-static void test_nothing_that_harms_the_host_is_possible(void **state)
+static void test_nothing_that_harms_the_host_is_possible(void **)
 {
     static const struct deed deeds[] = {
         {"a packet socket", open_a_packet_socket},
@@ -75,13 +75,12 @@ static void test_nothing_that_harms_the_host_is_possible(void **state)
         {"connect", connect_somewhere},
     };
 
-    (void)state;
     confine_assert_deadly(confine_engine, confine_common, confine_common_count);
     confine_assert_no_files(confine_engine);
     confine_assert_deadly(confine_engine, deeds, sizeof(deeds) / sizeof(deeds[0]));
 }
 
-static void test_what_the_engine_is_there_for_is_possible(void **state)
+static void test_what_the_engine_is_there_for_is_possible(void **)
 {
     static const struct deed deeds[] = {
         {"UDP", open_udp},
@@ -89,7 +88,6 @@ static void test_what_the_engine_is_there_for_is_possible(void **state)
         {"exit", leave_in_order},
     };
 
-    (void)state;
     confine_assert_possible(confine_engine, deeds, sizeof(deeds) / sizeof(deeds[0]));
 }
 

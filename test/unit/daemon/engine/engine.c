@@ -185,11 +185,10 @@ static void send_stop(struct run *run)
     assert_int_equal(ipc_send(run->keeper, &stop), 0);
 }
 
-static void test_a_node_alone_holds_keeps_and_stops_in_order(void **state)
+static void test_a_node_alone_holds_keeps_and_stops_in_order(void **)
 {
     struct run *run = new_run();
 
-    (void)state;
     add_node(&run->setup.conf, "n1", HERE);
     start(run);
     assert_true(keep_until(run, IPC_ADD, PATIENCE_MS));
@@ -201,11 +200,10 @@ static void test_a_node_alone_holds_keeps_and_stops_in_order(void **state)
     assert_int_equal(finish(run), 0);
 }
 
-static void test_the_end_of_the_keeper_is_the_end_of_the_engine(void **state)
+static void test_the_end_of_the_keeper_is_the_end_of_the_engine(void **)
 {
     struct run *run = new_run();
 
-    (void)state;
     add_node(&run->setup.conf, "n1", HERE);
     start(run);
     assert_true(keep_until(run, IPC_ADD, PATIENCE_MS));
@@ -214,12 +212,11 @@ static void test_the_end_of_the_keeper_is_the_end_of_the_engine(void **state)
     assert_int_equal(finish(run), 1);
 }
 
-static void test_nonsense_from_the_keeper_is_the_end_of_the_engine(void **state)
+static void test_nonsense_from_the_keeper_is_the_end_of_the_engine(void **)
 {
     const struct ipc_message nonsense = {.type = IPC_ADDED, .vip = 5};
     struct run *run = new_run();
 
-    (void)state;
     add_node(&run->setup.conf, "n1", HERE);
     start(run);
     assert_int_equal(ipc_send(run->keeper, &nonsense), 0);
@@ -227,11 +224,10 @@ static void test_nonsense_from_the_keeper_is_the_end_of_the_engine(void **state)
 }
 
 /* From 127.x.y.z nothing can be sent to an address outside: the kernel refuses each datagram. */
-static void test_who_can_send_nothing_and_knows_of_nobody_keeps_its_address(void **state)
+static void test_who_can_send_nothing_and_knows_of_nobody_keeps_its_address(void **)
 {
     struct run *run = new_run();
 
-    (void)state;
     add_node(&run->setup.conf, "n1", HERE);
     add_node(&run->setup.conf, "n2", NOT_HERE);
     start(run);
@@ -245,11 +241,10 @@ static void test_who_can_send_nothing_and_knows_of_nobody_keeps_its_address(void
     assert_int_equal(finish(run), 0);
 }
 
-static void test_without_its_own_address_it_waits_and_can_be_stopped(void **state)
+static void test_without_its_own_address_it_waits_and_can_be_stopped(void **)
 {
     struct run *run = new_run();
 
-    (void)state;
     add_node(&run->setup.conf, "n1", NOT_HERE);
     start(run);
     assert_false(keep_until(run, IPC_ADD, 20 * (int)(INTERVAL_NS / 1000000)));
@@ -258,13 +253,12 @@ static void test_without_its_own_address_it_waits_and_can_be_stopped(void **stat
     assert_int_equal(finish(run), 0);
 }
 
-static void test_the_status_is_there_before_its_own_address_is(void **state)
+static void test_the_status_is_there_before_its_own_address_is(void **)
 {
     struct run *run = new_run();
     struct pollfd poll_fd = {.events = POLLIN};
     uint8_t first = 0;
 
-    (void)state;
     add_node(&run->setup.conf, "n1", NOT_HERE);
     start(run);
     assert_int_equal(send(run->control, "status\n", 7, MSG_NOSIGNAL), 7);

@@ -43,14 +43,13 @@ static void end_the_engine(void)
     (void)pidfd_send_signal(STDERR_FILENO, SIGKILL, nullptr, 0); /* no pidfd: refused */
 }
 
-static void test_nothing_that_harms_the_host_is_possible(void **state)
+static void test_nothing_that_harms_the_host_is_possible(void **)
 {
-    (void)state;
     confine_assert_deadly(confine, confine_common, confine_common_count);
     confine_assert_no_files(confine);
 }
 
-static void test_what_the_keeper_is_there_for_is_possible(void **state)
+static void test_what_the_keeper_is_there_for_is_possible(void **)
 {
     static const struct deed deeds[] = {
         {"the name of an interface", name_an_interface},
@@ -58,7 +57,6 @@ static void test_what_the_keeper_is_there_for_is_possible(void **state)
         {"pidfd_send_signal", end_the_engine},
     };
 
-    (void)state;
     confine_assert_possible(confine, deeds, sizeof(deeds) / sizeof(deeds[0]));
 }
 

@@ -22,9 +22,8 @@ static char temporary[96];
 #define OLD_RUN_DIR  .has_new_run_dir = false
 #define IN_CONTAINER NEW_RUN_DIR, .is_in_container = true
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     (void)snprintf(directory, sizeof(directory), "/tmp/vg-boot-XXXXXX");
     assert_non_null(mkdtemp(directory));
     (void)snprintf(note, sizeof(note), "%s/boot", directory);
@@ -32,9 +31,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     (void)remove(note);
     (void)remove(temporary);
     return rmdir(directory);
@@ -49,25 +47,22 @@ static void write_note(const char *text)
     assert_int_equal(fclose(file), 0);
 }
 
-static void test_an_installation_and_its_restarts_are_no_boot(void **state)
+static void test_an_installation_and_its_restarts_are_no_boot(void **)
 {
-    (void)state;
     assert_int_equal(START("a", 10, NEW_RUN_DIR), 0);
     assert_int_equal(START("a", 20, OLD_RUN_DIR), 0);
 }
 
-static void test_a_restart_keeps_the_time_of_the_boot(void **state)
+static void test_a_restart_keeps_the_time_of_the_boot(void **)
 {
-    (void)state;
     write_note("vipgossip-boot 1 0 a\n");
     assert_int_equal(START("b", 10, OLD_RUN_DIR), 10);
     assert_int_equal(START("b", 20, OLD_RUN_DIR), 10);
     assert_int_equal(START("c", 5, NEW_RUN_DIR), 5);
 }
 
-static void test_a_new_run_dir_shows_a_boot_except_in_an_application_container(void **state)
+static void test_a_new_run_dir_shows_a_boot_except_in_an_application_container(void **)
 {
-    (void)state;
     assert_int_equal(START("a", 10, NEW_RUN_DIR), 0);
     assert_int_equal(START("a", 20, IN_CONTAINER), 0);
     assert_int_equal(START("a", 30, NEW_RUN_DIR), 30);
@@ -75,34 +70,30 @@ static void test_a_new_run_dir_shows_a_boot_except_in_an_application_container(v
     assert_int_equal(START("b", 50, IN_CONTAINER), 40);
 }
 
-static void test_a_hidden_boot_id_is_the_same_at_each_start(void **state)
+static void test_a_hidden_boot_id_is_the_same_at_each_start(void **)
 {
-    (void)state;
     assert_int_equal(START("", 10, NEW_RUN_DIR), 0);
     assert_int_equal(START("", 20, OLD_RUN_DIR), 0);
     assert_int_equal(START("", 30, NEW_RUN_DIR), 30);
 }
 
-static void test_an_upgrade_after_a_reboot_with_the_previous_version_is_no_boot(void **state)
+static void test_an_upgrade_after_a_reboot_with_the_previous_version_is_no_boot(void **)
 {
-    (void)state;
     write_note("vipgossip-boot 1 5 a\n");
     assert_int_equal(START("b", 10, .has_held = true), 0);
 }
 
-static void test_a_time_in_the_future_does_not_prolong_the_wait(void **state)
+static void test_a_time_in_the_future_does_not_prolong_the_wait(void **)
 {
-    (void)state;
     write_note("vipgossip-boot 1 999999999999999999999999 a\n");
     assert_int_equal(START("a", 10, OLD_RUN_DIR), 10);
 }
 
-static void test_the_run_dir_decides_if_the_note_is_damaged(void **state)
+static void test_the_run_dir_decides_if_the_note_is_damaged(void **)
 {
     static const char *const damaged[] = {"", "\n", "vipgossip-boot 1 5 a", "vipgossip-boot 1 x\n",
                                           "vipgossip-boot 2 5 a\n"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(damaged) / sizeof(damaged[0]); i++) {
         write_note(damaged[i]);
         assert_int_equal(START("a", 10, OLD_RUN_DIR), 0);
@@ -112,9 +103,8 @@ static void test_the_run_dir_decides_if_the_note_is_damaged(void **state)
     }
 }
 
-static void test_a_note_that_cannot_be_replaced_does_not_make_a_restart_wait(void **state)
+static void test_a_note_that_cannot_be_replaced_does_not_make_a_restart_wait(void **)
 {
-    (void)state;
     write_note("vipgossip-boot 1 0 a\n");
     assert_int_equal(mkdir(temporary, 0700), 0);
     assert_int_equal(START("b", 10, NEW_RUN_DIR), 10);
@@ -122,11 +112,10 @@ static void test_a_note_that_cannot_be_replaced_does_not_make_a_restart_wait(voi
     assert_int_equal(START("b", 30, IN_CONTAINER), 0);
 }
 
-static void test_a_pipe_or_a_missing_directory_does_not_block(void **state)
+static void test_a_pipe_or_a_missing_directory_does_not_block(void **)
 {
     const struct boot_signs signs = {.boot_id = "a", .now_ns = 10, NEW_RUN_DIR};
 
-    (void)state;
     assert_int_equal(boot_begin(temporary, &signs), 0);
     assert_int_equal(mkfifo(note, 0600), 0);
     assert_int_equal(START("a", 10, OLD_RUN_DIR), 0);

@@ -28,7 +28,7 @@ static struct conf conf_with(const char *targets, const enum conf_check_kind *ki
 
 #define CONF(targets, ...) conf_with(targets, (const enum conf_check_kind[]){__VA_ARGS__})
 
-static void test_a_checker_is_replaced_only_for_other_sockets(void **state)
+static void test_a_checker_is_replaced_only_for_other_sockets(void **)
 {
     const struct conf before = CONF("ab", CONF_CHECK_DOCKER, CONF_CHECK_EXEC);
     const struct {
@@ -43,19 +43,17 @@ static void test_a_checker_is_replaced_only_for_other_sockets(void **state)
         {CONF("ag", CONF_CHECK_DOCKER, CONF_CHECK_GATEWAY), true},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         if (children_checker_has_groups(&own_user, &before, &cases[i].conf) != cases[i].fits)
             fail_msg("case %zu", i);
 }
 
-static void test_sockets_do_not_matter_to_a_daemon_that_cannot_choose_groups(void **state)
+static void test_sockets_do_not_matter_to_a_daemon_that_cannot_choose_groups(void **)
 {
     const struct privilege_user same_user = {.change = false};
     const struct conf before = CONF("a", CONF_CHECK_EXEC);
     const struct conf docker = CONF("a", CONF_CHECK_DOCKER);
 
-    (void)state;
     assert_true(children_checker_has_groups(&same_user, &before, &docker));
 }
 

@@ -34,7 +34,7 @@ static void assert_text(const char *text, const char *expected)
         assert_string_equal(text, expected);
 }
 
-static void test_every_option_does_what_the_help_says(void **state)
+static void test_every_option_does_what_the_help_says(void **)
 {
     static const struct options_case cases[] = {
         {{nullptr}, {.action = OPTIONS_RUN}},
@@ -54,7 +54,6 @@ static void test_every_option_does_what_the_help_says(void **state)
         {{"--help"}, {.action = OPTIONS_HELP}},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct options *expected = &cases[i].expected;
         struct options found;
@@ -73,7 +72,7 @@ struct refusal_case {
     const char *error; /* what it has to name */
 };
 
-static void test_wrong_options_are_refused_by_name(void **state)
+static void test_wrong_options_are_refused_by_name(void **)
 {
     static const struct refusal_case cases[] = {
         {{"-x"}, "unknown option -x"},
@@ -88,7 +87,6 @@ static void test_wrong_options_are_refused_by_name(void **state)
         {{"-v", "extra", "-t"}, "unexpected argument extra"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct options found = {.node = "untouched"};
         char error[256] = "";
@@ -100,13 +98,12 @@ static void test_wrong_options_are_refused_by_name(void **state)
     }
 }
 
-static void test_the_help_names_every_option(void **state)
+static void test_the_help_names_every_option(void **)
 {
     static const char *const options[] = {"-c, --config FILE", "-t, --test",    "-n, --node NODE",
                                           "-v, --verbose",     "-C, --cleanup", "-V, --version",
                                           "-h, --help"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++)
         assert_non_null(strstr(options_help(), options[i]));
 }

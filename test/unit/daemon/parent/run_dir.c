@@ -157,11 +157,10 @@ static void test_systemd_is_told_by_path_and_by_abstract_name(void **state)
     assert_notified(name);
 }
 
-static void test_the_watchdog_is_told_twice_as_often_as_asked(void **state)
+static void test_the_watchdog_is_told_twice_as_often_as_asked(void **)
 {
     char own[16];
 
-    (void)state;
     (void)unsetenv("WATCHDOG_PID");
     (void)unsetenv("WATCHDOG_USEC");
     assert_int_equal(notify_watchdog_ns(), 0);
@@ -180,13 +179,12 @@ static void test_the_watchdog_is_told_twice_as_often_as_asked(void **state)
     (void)unsetenv("WATCHDOG_USEC");
 }
 
-static void test_nobody_is_told_when_nobody_asked(void **state)
+static void test_nobody_is_told_when_nobody_asked(void **)
 {
     char name[64];
     char text[8];
     int fd;
 
-    (void)state;
     (void)snprintf(name, sizeof(name), "@keeper-test-%d", (int)getpid());
     fd = bind_listener(name);
     (void)unsetenv("NOTIFY_SOCKET");

@@ -23,9 +23,8 @@ static char directory[64];
 static char control_socket[128];
 static char note[160];
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     (void)snprintf(directory, sizeof(directory), "/tmp/vg-voted-XXXXXX");
     assert_non_null(mkdtemp(directory));
     (void)snprintf(control_socket, sizeof(control_socket), "%s/control.sock", directory);
@@ -33,9 +32,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     (void)unlink(note);
     return rmdir(directory);
 }
@@ -49,15 +47,13 @@ static uint64_t begin(uint64_t lease_ns)
     return abstain_ns;
 }
 
-static void test_a_voter_without_a_note_abstains_for_the_longest_lease(void **state)
+static void test_a_voter_without_a_note_abstains_for_the_longest_lease(void **)
 {
-    (void)state;
     assert_int_equal(begin(1 * S), 10 * S);
 }
 
-static void test_what_the_note_of_this_boot_says_is_enough(void **state)
+static void test_what_the_note_of_this_boot_says_is_enough(void **)
 {
-    (void)state;
     static const struct abstain_note former = {.boot_id = "b", .lease_ms = 800, .former_ms = 5000};
 
     assert_int_equal(abstain_duration_ms(&former, "b", 5000), 800);
@@ -66,9 +62,8 @@ static void test_what_the_note_of_this_boot_says_is_enough(void **state)
     assert_int_equal(abstain_duration_ms(nullptr, "b", 5000), 10000);
 }
 
-static void test_a_lease_that_was_lowered_is_not_forgotten(void **state)
+static void test_a_lease_that_was_lowered_is_not_forgotten(void **)
 {
-    (void)state;
     assert_int_equal(begin(9 * S), 10 * S);
     (void)unlink(note);
     assert_int_equal(begin(9 * S), 10 * S);
@@ -93,18 +88,16 @@ static void write_note(const char *lease_ms)
     (void)fclose(file);
 }
 
-static void test_a_run_that_ends_at_once_is_remembered_with_the_one_before(void **state)
+static void test_a_run_that_ends_at_once_is_remembered_with_the_one_before(void **)
 {
-    (void)state;
     write_note("1000");
     assert_int_equal(begin(200 * MS), S);
     /* It has abstained, by a clock that may be slewed, for nearly nothing of that second. */
     assert_in_range(begin(200 * MS), S + MS, S + 125 * MS);
 }
 
-static void test_a_note_that_cannot_be_renewed_is_removed(void **state)
+static void test_a_note_that_cannot_be_renewed_is_removed(void **)
 {
-    (void)state;
     char obstacle[200];
     int error = 0;
 
@@ -117,9 +110,8 @@ static void test_a_note_that_cannot_be_renewed_is_removed(void **state)
     assert_int_equal(access(note, F_OK), -1); /* it would say one second of a run that promised 9 */
 }
 
-static void test_what_is_no_note_counts_as_none(void **state)
+static void test_what_is_no_note_counts_as_none(void **)
 {
-    (void)state;
     static const char *const texts[] = {"", "vipgossip-voted 1 x", "vipgossip-voted 2 b 1 1\n",
                                         "nothing\n", "vipgossip-voted 1 b 1 1 1\n"};
 
@@ -133,9 +125,8 @@ static void test_what_is_no_note_counts_as_none(void **state)
     }
 }
 
-static void test_without_a_place_for_the_note_the_next_run_abstains(void **state)
+static void test_without_a_place_for_the_note_the_next_run_abstains(void **)
 {
-    (void)state;
     int error = -1;
 
     assert_int_equal(abstain_begin("/nonexistent/control.sock", S, &error), 10 * S);

@@ -19,9 +19,8 @@ static char directory[64];
 static char control_socket[128];
 static char path[160];
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     (void)snprintf(directory, sizeof(directory), "/tmp/vg-twin-XXXXXX");
     assert_non_null(mkdtemp(directory));
     (void)snprintf(control_socket, sizeof(control_socket), "%s/control.sock", directory);
@@ -29,9 +28,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     (void)unlink(path);
     return rmdir(directory);
 }
@@ -50,9 +48,8 @@ static uint64_t run_once(bool meets_twin)
     return pause_ns / NS_PER_S;
 }
 
-static void test_each_meeting_in_a_row_doubles_the_pause(void **state)
+static void test_each_meeting_in_a_row_doubles_the_pause(void **)
 {
-    (void)state;
     assert_int_equal(run_once(true), 0);
     assert_int_equal(run_once(true), 10);
     assert_int_equal(run_once(true), 20);
@@ -62,27 +59,25 @@ static void test_each_meeting_in_a_row_doubles_the_pause(void **state)
     assert_int_equal(run_once(true), 300);
 }
 
-static void test_a_run_that_ends_otherwise_leaves_no_pause(void **state)
+static void test_a_run_that_ends_otherwise_leaves_no_pause(void **)
 {
-    (void)state;
     (void)run_once(true);
     assert_int_equal(run_once(false), 10); /* somebody has restarted the daemon that waited */
     assert_int_equal(run_once(true), 0);
     assert_int_equal(run_once(true), 10);
 }
 
-static void test_a_person_who_comes_after_minutes_does_not_wait(void **state)
+static void test_a_person_who_comes_after_minutes_does_not_wait(void **)
 {
     static const struct duplicate_note note = {.ended_ms = 1000000, .times = 3};
 
-    (void)state;
     assert_int_equal(duplicate_pause_ns(&note, 1001000), 40 * NS_PER_S);
     assert_int_equal(duplicate_pause_ns(&note, 1121000), 0);
     assert_int_equal(duplicate_pause_ns(&note, 5000), 0); /* of another boot */
     assert_int_equal(duplicate_pause_ns(nullptr, 5000), 0);
 }
 
-static void test_a_damaged_note_is_none(void **state)
+static void test_a_damaged_note_is_none(void **)
 {
     static const char *const texts[] = {"",
                                         "\n",
@@ -91,7 +86,6 @@ static void test_a_damaged_note_is_none(void **state)
                                         "vipgossip-twin 1 x 3\n",
                                         "vipgossip-twin 1 1 3 4\n"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         FILE *file = fopen(path, "w");
 

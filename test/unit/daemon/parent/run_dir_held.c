@@ -16,18 +16,16 @@
 static char directory[64];
 static char path[160];
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     (void)snprintf(directory, sizeof(directory), "/tmp/vg-held-XXXXXX");
     assert_non_null(mkdtemp(directory));
     (void)snprintf(path, sizeof(path), "%s/held", directory);
     return 0;
 }
 
-static int tear_down(void **state)
+static int tear_down(void **)
 {
-    (void)state;
     (void)unlink(path);
     return rmdir(directory);
 }
@@ -44,9 +42,8 @@ static bool run_once(bool holds)
     return ret;
 }
 
-static void test_all_runs_after_the_first_holder_know_of_it(void **state)
+static void test_all_runs_after_the_first_holder_know_of_it(void **)
 {
-    (void)state;
     assert_false(run_once(false));
     assert_false(run_once(true));
     assert_true(run_once(false));
@@ -54,11 +51,10 @@ static void test_all_runs_after_the_first_holder_know_of_it(void **state)
     assert_true(run_once(false));
 }
 
-static void test_a_note_from_an_earlier_boot_is_replaced(void **state)
+static void test_a_note_from_an_earlier_boot_is_replaced(void **)
 {
     FILE *file = fopen(path, "w");
 
-    (void)state;
     assert_non_null(file);
     assert_true(fputs("vipgossip-held 1 00000000-0000-4000-8000-000000000000\n", file) >= 0);
     assert_int_equal(fclose(file), 0);

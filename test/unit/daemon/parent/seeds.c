@@ -78,12 +78,11 @@ static bool signal_the_parent(void)
     return kill(getppid(), 0) == 0;
 }
 
-static void test_it_resolves_and_can_do_nothing_else(void **state)
+static void test_it_resolves_and_can_do_nothing_else(void **)
 {
     bool (*const deeds[])(void) = {read_another_file, write_a_file, run_a_program,
                                    signal_the_parent};
 
-    (void)state;
     if (!is_true_in_a_child(false, has_walls))
         SKIP_BECAUSE("this build or kernel has no Landlock or seccomp filter");
     assert_true(is_true_in_a_child(true, resolve));

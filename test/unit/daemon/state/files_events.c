@@ -272,7 +272,7 @@ static void test_a_full_disk_loses_what_was_told_last_and_no_more(void **state)
     assert_recalled(place, two, 2);
 }
 
-static void test_only_flat_maps_are_events(void **state)
+static void test_only_flat_maps_are_events(void **)
 {
     static const struct {
         const char *bytes;
@@ -297,7 +297,6 @@ static void test_only_flat_maps_are_events(void **state)
         {"\xa1k", 2, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
         assert_int_equal(archive_is_event(cases[i].bytes, cases[i].length), cases[i].is_event);
 }

@@ -15,9 +15,8 @@ static struct ipc_situation now = {.self = "n1"};
 static struct item items[VIPS_MAX];
 static struct bulletin bulletin;
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     bulletin_free(&bulletin);
     for (unsigned i = 0; i < VIPS_MAX; i++) {
         now.subjects[i] = (struct ipc_subject){.holder = "n1", .service = "shop"};
@@ -28,9 +27,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static void test_an_outage_comes_first_and_equal_moves_share_a_sentence(void **state)
+static void test_an_outage_comes_first_and_equal_moves_share_a_sentence(void **)
 {
-    (void)state;
     items[1].kind = ITEM_DOWN;
     bulletin_write(&now, items, 3, &bulletin);
     assert_string_equal(bulletin.text,
@@ -43,16 +41,14 @@ static void test_an_outage_comes_first_and_equal_moves_share_a_sentence(void **s
     assert_string_equal(bulletin.others[1].vip, "v2");
 }
 
-static void test_many_names_leave_room_for_the_cause(void **state)
+static void test_many_names_leave_room_for_the_cause(void **)
 {
-    (void)state;
     bulletin_write(&now, items, VIPS_MAX, &bulletin);
     assert_non_null(strstr(bulletin.text, " and 29 more are now held by n1: 100%h"));
 }
 
-static void test_a_text_that_is_too_long_stays_valid(void **state)
+static void test_a_text_that_is_too_long_stays_valid(void **)
 {
-    (void)state;
     for (unsigned i = 0; i < VIPS_MAX; i++) {
         (void)snprintf(now.subjects[i].reason, IPC_REASON_MAX, "%u €€€€€€€€€€€€€€€€€€€€€€€€€€", i);
         items[i].reason = now.subjects[i].reason;
@@ -62,9 +58,8 @@ static void test_a_text_that_is_too_long_stays_valid(void **state)
     assert_string_equal(bulletin.text + strlen(bulletin.text) - 3, "...");
 }
 
-static void test_a_move_is_never_withdrawn_but_renamed_if_it_is_outdated(void **state)
+static void test_a_move_is_never_withdrawn_but_renamed_if_it_is_outdated(void **)
 {
-    (void)state;
     now.is_alone = 1;
     now.count = 2;
     bulletin_write(&now, items, 2, &bulletin);
@@ -76,9 +71,8 @@ static void test_a_move_is_never_withdrawn_but_renamed_if_it_is_outdated(void **
     assert_string_equal(bulletin.others[0].event, "held");
 }
 
-static void test_a_first_holder_that_has_given_the_vip_up_does_not_post_holding(void **state)
+static void test_a_first_holder_that_has_given_the_vip_up_does_not_post_holding(void **)
 {
-    (void)state;
     now.count = 3;
     now.subjects[0].moves.is_first = now.subjects[1].moves.is_first = 1;
     now.subjects[1].holder[1] = now.subjects[2].holder[1] = '2';
@@ -93,9 +87,8 @@ static void test_a_first_holder_that_has_given_the_vip_up_does_not_post_holding(
     assert_string_equal(bulletin.first.event, "held");
 }
 
-static void test_a_crash_is_reported_once_and_apart_from_the_reasons(void **state)
+static void test_a_crash_is_reported_once_and_apart_from_the_reasons(void **)
 {
-    (void)state;
     items[0].kind = ITEM_DOWN;
     items[0].follows_crash = items[1].follows_crash = true;
     now.subjects[1].holder[1] = '2';

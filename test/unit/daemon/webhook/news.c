@@ -159,9 +159,8 @@ static void restart(unsigned node)
     world.nodes[node].is_up = true;
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     memset(&world, 0, sizeof world);
     world.web = (struct ipc_subject){.name = "web", .holder = "n1"};
     for (unsigned node = 0; node < NODES; node++)
@@ -170,9 +169,8 @@ static int set_up(void **state)
     return 0;
 }
 
-static void test_an_outage_is_told_once_and_so_is_its_end(void **state)
+static void test_an_outage_is_told_once_and_so_is_its_end(void **)
 {
-    (void)state;
     for (unsigned node = 0; node < NODES; node++)
         world.nodes[node].check_fails = true;
     set_web(N1, CONDITION_DOWN);
@@ -185,17 +183,15 @@ static void test_an_outage_is_told_once_and_so_is_its_end(void **state)
     EXPECT(600, "");
 }
 
-static void test_a_standby_tells_of_an_unreachable_holder(void **state)
+static void test_a_standby_tells_of_an_unreachable_holder(void **)
 {
-    (void)state;
     world.web.is_unreachable = 1;
     set_web(N1, CONDITION_DOWN);
     EXPECT(60, "n2: VIP web is down\n");
 }
 
-static void test_a_second_node_repeats_a_long_outage_once(void **state)
+static void test_a_second_node_repeats_a_long_outage_once(void **)
 {
-    (void)state;
     world.nodes[N1].cannot_deliver = true;
     set_web(NOBODY, CONDITION_DOWN);
     EXPECT(900, "n2: VIP web is still down\n");
@@ -203,9 +199,8 @@ static void test_a_second_node_repeats_a_long_outage_once(void **state)
     EXPECT(60, "n2: VIP web is served again, by n1\n");
 }
 
-static void test_an_outage_ends_although_its_reporter_has_died(void **state)
+static void test_an_outage_ends_although_its_reporter_has_died(void **)
 {
-    (void)state;
     set_web(NOBODY, CONDITION_DOWN);
     EXPECT(9, "n1: VIP web is down\n");
     world.nodes[N1].is_up = false;
@@ -213,9 +208,8 @@ static void test_an_outage_ends_although_its_reporter_has_died(void **state)
     EXPECT(5, "n3: VIP web is served again, by n3\n");
 }
 
-static void test_an_outage_that_outlasts_a_restart_is_told_again_and_ended(void **state)
+static void test_an_outage_that_outlasts_a_restart_is_told_again_and_ended(void **)
 {
-    (void)state;
     set_web(NOBODY, CONDITION_DOWN);
     EXPECT(9, "n1: VIP web is down\n");
     for (unsigned node = 0; node < NODES; node++)
@@ -226,9 +220,8 @@ static void test_an_outage_that_outlasts_a_restart_is_told_again_and_ended(void 
     EXPECT(60, "n1: VIP web is served again, by n2\n");
 }
 
-static void test_the_last_node_tells_of_its_shutdown_at_once(void **state)
+static void test_the_last_node_tells_of_its_shutdown_at_once(void **)
 {
-    (void)state;
     world.nodes[N1].is_up = world.nodes[N2].is_up = false;
     world.is_last = true;
     set_web(NOBODY, CONDITION_DOWN);
@@ -236,9 +229,8 @@ static void test_the_last_node_tells_of_its_shutdown_at_once(void **state)
     EXPECT(0, "n3: VIP web is down\n");
 }
 
-static void test_a_lost_standby_and_the_lost_protection_share_a_message(void **state)
+static void test_a_lost_standby_and_the_lost_protection_share_a_message(void **)
 {
-    (void)state;
     world.nodes[N2].is_up = world.nodes[N3].is_up = false;
     pass_ms(2000);
     set_web(N1, CONDITION_IMPAIRED);
@@ -250,9 +242,8 @@ static void test_a_lost_standby_and_the_lost_protection_share_a_message(void **s
     EXPECT(60, "n1: VIP web is protected again, and served by n1; nodes n2, n3 are back\n");
 }
 
-static void test_restarts_are_no_news_even_if_checks_are_slow_to_pass(void **state)
+static void test_restarts_are_no_news_even_if_checks_are_slow_to_pass(void **)
 {
-    (void)state;
     for (unsigned round = 0; round < 5; round++) {
         world.nodes[N2].is_up = false;
         set_web(N1, CONDITION_IMPAIRED);
@@ -264,9 +255,8 @@ static void test_restarts_are_no_news_even_if_checks_are_slow_to_pass(void **sta
     }
 }
 
-static void test_drains_are_moves_and_never_flapping(void **state)
+static void test_drains_are_moves_and_never_flapping(void **)
 {
-    (void)state;
     for (unsigned round = 0; round < 5; round++) {
         world.web.is_intended = 1;
         set_web(N2, CONDITION_IMPAIRED);
@@ -277,9 +267,8 @@ static void test_drains_are_moves_and_never_flapping(void **state)
     }
 }
 
-static void test_every_message_about_a_round_trip_names_the_last_holder(void **state)
+static void test_every_message_about_a_round_trip_names_the_last_holder(void **)
 {
-    (void)state;
     fail_over(N1, N2);
     pass_ms(300);
     set_web(N1, CONDITION_FINE);
@@ -297,9 +286,8 @@ static void flap(unsigned times)
     }
 }
 
-static void test_flapping_is_summarized(void **state)
+static void test_flapping_is_summarized(void **)
 {
-    (void)state;
     flap(2);
     world.chat[0] = '\0';
     flap(20);
@@ -309,18 +297,16 @@ static void test_flapping_is_summarized(void **state)
     EXPECT(2, "n2: VIP web is now held by n2\n");
 }
 
-static void test_flapping_does_not_hide_an_outage(void **state)
+static void test_flapping_does_not_hide_an_outage(void **)
 {
-    (void)state;
     flap(4);
     world.chat[0] = '\0';
     set_web(NOBODY, CONDITION_DOWN);
     EXPECT(11, "n1: VIP web is down\n");
 }
 
-static void test_holders_that_fail_in_turn_are_not_flapping(void **state)
+static void test_holders_that_fail_in_turn_are_not_flapping(void **)
 {
-    (void)state;
     fail_over(N1, N2);
     EXPECT(3, "n2: VIP web is now held by n2\n");
     fail_over(N2, N3);
@@ -329,18 +315,16 @@ static void test_holders_that_fail_in_turn_are_not_flapping(void **state)
     EXPECT(3, "n3: VIP web is down\n");
 }
 
-static void test_a_check_that_changes_no_verdict_is_told_by_its_node(void **state)
+static void test_a_check_that_changes_no_verdict_is_told_by_its_node(void **)
 {
-    (void)state;
     world.nodes[N3].check_fails = true;
     EXPECT(60, "n3: check app fails on n3\n");
     restart(N3);
     EXPECT(60, "n3: check app works again on n3\n");
 }
 
-static void test_a_late_message_is_followed_by_the_present_state(void **state)
+static void test_a_late_message_is_followed_by_the_present_state(void **)
 {
-    (void)state;
     world.nodes[N2].cannot_deliver = true;
     flap(1);
     EXPECT(9, "n1: VIP web is now held by n1\n");
@@ -349,9 +333,8 @@ static void test_a_late_message_is_followed_by_the_present_state(void **state)
     EXPECT(60, "n2: VIP web is served by n1\n");
 }
 
-static void test_what_was_undelivered_at_a_restart_is_told_afterwards(void **state)
+static void test_what_was_undelivered_at_a_restart_is_told_afterwards(void **)
 {
-    (void)state;
     world.nodes[N1].cannot_deliver = true;
     set_web(NOBODY, CONDITION_DOWN);
     pass_ms(5000);
@@ -370,17 +353,15 @@ static void cut_off_n3(unsigned ms)
     world.web = (struct ipc_subject){.name = "web", .holder = "n1"};
 }
 
-static void test_a_second_node_repeats_the_loss_of_a_standby_once(void **state)
+static void test_a_second_node_repeats_the_loss_of_a_standby_once(void **)
 {
-    (void)state;
     world.nodes[N1].cannot_deliver = true;
     set_web(N1, CONDITION_IMPAIRED);
     EXPECT(900, "n2: VIP web is still unprotected, but served by n1\n");
 }
 
-static void test_the_causes_of_a_repeated_try_are_not_posted(void **state)
+static void test_the_causes_of_a_repeated_try_are_not_posted(void **)
 {
-    (void)state;
     world.web.cause = 1;
     set_web(N1, CONDITION_DOWN);
     EXPECT(9, "n1: VIP web is down\n");
@@ -392,9 +373,8 @@ static void test_the_causes_of_a_repeated_try_are_not_posted(void **state)
     EXPECT(30, "n1: VIP web is still down\n");
 }
 
-static void test_an_outage_is_told_again_when_its_cause_changes_for_good(void **state)
+static void test_an_outage_is_told_again_when_its_cause_changes_for_good(void **)
 {
-    (void)state;
     world.web.cause = 1;
     set_web(N1, CONDITION_DOWN);
     EXPECT(9, "n1: VIP web is down\n");
@@ -406,9 +386,8 @@ static void test_an_outage_is_told_again_when_its_cause_changes_for_good(void **
     EXPECT(600, "n1: VIP web is served again, by n1\n");
 }
 
-static void test_a_voter_that_returns_and_abstains_is_no_new_alarm(void **state)
+static void test_a_voter_that_returns_and_abstains_is_no_new_alarm(void **)
 {
-    (void)state;
     world.nodes[N2].is_up = world.nodes[N3].is_up = false;
     world.web.cause = 1;
     set_web(NOBODY, CONDITION_DOWN);
@@ -420,9 +399,8 @@ static void test_a_voter_that_returns_and_abstains_is_no_new_alarm(void **state)
     EXPECT(60, "n1: node n3 is back\nn1: VIP web is served again, by n1\n");
 }
 
-static void test_each_node_that_told_of_an_outage_ends_it(void **state)
+static void test_each_node_that_told_of_an_outage_ends_it(void **)
 {
-    (void)state;
     world.web.cause = 1;
     set_web(N1, CONDITION_DOWN);
     EXPECT(9, "n1: VIP web is down\n");
@@ -441,9 +419,8 @@ static void crash(unsigned node)
     pass_ms(2000);
 }
 
-static void test_unrelated_failovers_do_not_hide_a_flapping_node(void **state)
+static void test_unrelated_failovers_do_not_hide_a_flapping_node(void **)
 {
-    (void)state;
     crash(N3);
     flap(2);
     world.chat[0] = '\0';
@@ -452,9 +429,8 @@ static void test_unrelated_failovers_do_not_hide_a_flapping_node(void **state)
     EXPECT(1, "n1: node n3 is flapping, so further changes will be summarized\n");
 }
 
-static void test_a_holder_that_keeps_crashing_is_told_only_as_its_vip(void **state)
+static void test_a_holder_that_keeps_crashing_is_told_only_as_its_vip(void **)
 {
-    (void)state;
     for (unsigned round = 0; round < 9; round++) {
         crash(N1);
         flap(1);
@@ -464,9 +440,8 @@ static void test_a_holder_that_keeps_crashing_is_told_only_as_its_vip(void **sta
     assert_null(strstr(world.chat, "node n1"));
 }
 
-static void test_a_port_that_flaps_is_summarized(void **state)
+static void test_a_port_that_flaps_is_summarized(void **)
 {
-    (void)state;
     for (unsigned round = 0; round < 9; round++) {
         if (round == 3)
             world.chat[0] = '\0';
@@ -479,9 +454,8 @@ static void test_a_port_that_flaps_is_summarized(void **state)
     EXPECT(60, "n3: VIP web has stopped flapping, after 9 failures; VIP web is served by n1\n");
 }
 
-static void test_a_check_that_flaps_on_a_standby_is_summarized(void **state)
+static void test_a_check_that_flaps_on_a_standby_is_summarized(void **)
 {
-    (void)state;
     flap(2);
     world.chat[0] = '\0';
     for (unsigned change = 0; change < 20; change++) {
@@ -493,17 +467,15 @@ static void test_a_check_that_flaps_on_a_standby_is_summarized(void **state)
            "n3: check app has stopped flapping, after 10 failures; check app works again on n3\n");
 }
 
-static void test_a_node_that_was_cut_off_blames_nobody(void **state)
+static void test_a_node_that_was_cut_off_blames_nobody(void **)
 {
-    (void)state;
     cut_off_n3(30000);
     news_withdraw(&world.nodes[N3].news, world.now_ns);
     EXPECT(60, "n3: VIP web is served by n1; node n3 hears the other nodes again\n");
 }
 
-static void test_an_unknown_verdict_neither_begins_nor_ends_an_outage(void **state)
+static void test_an_unknown_verdict_neither_begins_nor_ends_an_outage(void **)
 {
-    (void)state;
     set_web(NOBODY, CONDITION_UNKNOWN);
     EXPECT(60, "");
     set_web(NOBODY, CONDITION_DOWN);
@@ -512,18 +484,16 @@ static void test_an_unknown_verdict_neither_begins_nor_ends_an_outage(void **sta
     EXPECT(60, "");
 }
 
-static void test_the_removal_of_a_vip_ends_its_outage(void **state)
+static void test_the_removal_of_a_vip_ends_its_outage(void **)
 {
-    (void)state;
     set_web(NOBODY, CONDITION_DOWN);
     EXPECT(5, "n1: VIP web is down\n");
     world.web = (struct ipc_subject){.name = "other", .holder = "n1"};
     EXPECT(60, "n1: VIP web is no longer in use\n");
 }
 
-static void test_nothing_is_left_to_a_node_without_a_webhook(void **state)
+static void test_nothing_is_left_to_a_node_without_a_webhook(void **)
 {
-    (void)state;
     world.nodes[N1].lacks_webhook = world.nodes[N2].lacks_webhook = true;
     set_web(N1, CONDITION_DOWN);
     EXPECT(2, "n3: VIP web is down\n");
@@ -535,9 +505,8 @@ static void test_nothing_is_left_to_a_node_without_a_webhook(void **state)
     EXPECT(60, "n3: VIP web is unprotected, but served by n1; node n2 is lost\n");
 }
 
-static void test_a_holder_that_hears_nobody_ends_its_outage(void **state)
+static void test_a_holder_that_hears_nobody_ends_its_outage(void **)
 {
-    (void)state;
     world.nodes[N2].is_up = world.nodes[N3].is_up = false;
     set_web(N1, CONDITION_DOWN);
     EXPECT(60, "n1: VIP web is down\nn1: nodes n2, n3 are lost\n");
@@ -549,9 +518,8 @@ static void test_a_holder_that_hears_nobody_ends_its_outage(void **state)
     EXPECT(5, "n1: VIP web is down\n");
 }
 
-static void test_the_drain_of_a_failed_standby_is_not_called_a_recovery(void **state)
+static void test_the_drain_of_a_failed_standby_is_not_called_a_recovery(void **)
 {
-    (void)state;
     set_web(N1, CONDITION_IMPAIRED);
     EXPECT(60, "n1: VIP web is unprotected, but served by n1\n");
     world.web.is_intended = 1;
@@ -601,9 +569,8 @@ static void try_history(uint32_t seed)
                  world.web.holder, world.chat);
 }
 
-static void test_the_last_message_is_true_after_any_history(void **state)
+static void test_the_last_message_is_true_after_any_history(void **)
 {
-    (void)state;
     try_history(1036); /* a move right after the end of an outage */
     try_history(1765); /* only one node counts enough incidents for flapping */
     for (uint32_t seed = 1; seed <= 100; seed++)

@@ -20,15 +20,13 @@ static const struct bulletin outage = {.first = {.event = "down", .state = "stan
                                        .node = "n1",
                                        .text = MARKUP};
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     return setenv("TZ", "UTC0", 1);
 }
 
-static void test_each_service_gets_text_that_stays_text(void **state)
+static void test_each_service_gets_text_that_stays_text(void **)
 {
-    (void)state;
     static const struct {
         const char *url;
         const char *part;
@@ -60,9 +58,8 @@ static void test_each_service_gets_text_that_stays_text(void **state)
     }
 }
 
-static void test_a_chat_is_told_from_a_program_by_its_url(void **state)
+static void test_a_chat_is_told_from_a_program_by_its_url(void **)
 {
-    (void)state;
     assert_false(payload_is_for_program("https://a.example/hooks/8kq3xw9c7fbyzr1nmt5hdg6aeo"));
     assert_false(
         payload_is_for_program("https://a.example/mm/hooks/8kq3xw9c7fbyzr1nmt5hdg6aeo?a=b"));

@@ -21,16 +21,14 @@ static const char *describe(const char *body)
     return text;
 }
 
-static void test_a_reply_is_one_printable_line(void **state)
+static void test_a_reply_is_one_printable_line(void **)
 {
-    (void)state;
     assert_string_equal(describe(" \r\n"), "HTTP 404");
     assert_string_equal(describe("no such\r\n  name\x1b[2J\xff\n"), "HTTP 404: no such name?[2J?");
 }
 
-static void test_a_reply_does_not_repeat_the_url(void **state)
+static void test_a_reply_does_not_repeat_the_url(void **)
 {
-    (void)state;
     assert_string_equal(
         describe("Cannot POST /hooks/k3x9?token=Abcdef123 as me:pw"),
         "HTTP 404: Cannot POST /hooks/(hidden)?token=(hidden) as (hidden):(hidden)");
@@ -38,9 +36,8 @@ static void test_a_reply_does_not_repeat_the_url(void **state)
     assert_string_equal(describe("next=%2Fk3x9%3DAbcdef1"), "HTTP 404: next=%(hidden)%(hidden)");
 }
 
-static void test_ntfy_is_recognised_by_its_receipt(void **state)
+static void test_ntfy_is_recognised_by_its_receipt(void **)
 {
-    (void)state;
     assert_true(reply_is_from_ntfy(&(struct reply){
         .body = "{\"id\":\"a\",\"time\":1,\"event\":\"message\",\"topic\":\"t\"}"}));
     assert_false(reply_is_from_ntfy(&(struct reply){.body = "{\"event\":\"holding\"}"}));

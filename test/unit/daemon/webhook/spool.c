@@ -13,9 +13,8 @@
 static struct spool spool;
 
 /* The messages own memory, so that a sanitizer finds any that the spool does not free. */
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     spool_clear(&spool);
     memset(&spool, 0, sizeof spool);
     for (int number = 1; number <= 3; number++) {
@@ -34,9 +33,8 @@ static uint64_t settle(struct reply reply, uint64_t now_s)
     return spool_due_ns(&spool) / NS_PER_S - now_s;
 }
 
-static void test_only_2xx_is_delivered_and_the_pause_grows(void **state)
+static void test_only_2xx_is_delivered_and_the_pause_grows(void **)
 {
-    (void)state;
     static const long codes[] = {0, 302, 308, 404, 429, 502};
     static const unsigned pauses[] = {1, 2, 4, 8, 10, 10};
 
@@ -49,9 +47,8 @@ static void test_only_2xx_is_delivered_and_the_pause_grows(void **state)
     assert_int_equal(spool.failing_since_ns, 0);
 }
 
-static void test_retry_after_holds_for_later_messages_but_not_for_another_url(void **state)
+static void test_retry_after_holds_for_later_messages_but_not_for_another_url(void **)
 {
-    (void)state;
     assert_int_equal(settle((struct reply){.status = 429, .retry_after_s = UINT64_MAX}, 1), 60);
     assert_int_equal(settle((struct reply){.status = 429, .retry_after_s = 30}, 1), 30);
     spool_add(&spool, &(struct bulletin){0}, 2 * NS_PER_S);
@@ -60,24 +57,21 @@ static void test_retry_after_holds_for_later_messages_but_not_for_another_url(vo
     assert_int_equal(spool_due_ns(&spool), 0);
 }
 
-static void test_a_rejected_message_does_not_block_the_next(void **state)
+static void test_a_rejected_message_does_not_block_the_next(void **)
 {
-    (void)state;
     (void)settle((struct reply){.status = 400}, 1);
     assert_int_equal(spool.entries[0].bulletin.wall_ms, 2);
 }
 
-static void test_all_but_the_newest_message_expire(void **state)
+static void test_all_but_the_newest_message_expire(void **)
 {
-    (void)state;
     assert_int_equal(settle((struct reply){.status = 502}, 900), 300);
     assert_int_equal(spool.dropped, 2);
     assert_int_equal(spool.entries[0].bulletin.wall_ms, 3);
 }
 
-static void test_a_full_spool_keeps_the_first_and_the_newest(void **state)
+static void test_a_full_spool_keeps_the_first_and_the_newest(void **)
 {
-    (void)state;
     for (int number = 4; number <= 100; number++)
         spool_add(&spool, &(struct bulletin){.wall_ms = number}, 0);
     assert_int_equal(spool.dropped, 100 - SPOOL_MAX);

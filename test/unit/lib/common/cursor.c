@@ -14,9 +14,8 @@
 
 static const struct cursor_range any = {0, UINT64_MAX};
 
-static void test_integers_of_every_width_are_read_as_msgpack_c_writes_them(void **state)
+static void test_integers_of_every_width_are_read_as_msgpack_c_writes_them(void **)
 {
-    (void)state;
     for (unsigned shift = 0; shift < 64; shift++) {
         for (uint64_t offset = 0; offset < 3; offset++) {
             uint64_t number = (UINT64_C(1) << shift) + offset - 1;
@@ -36,9 +35,8 @@ static void test_integers_of_every_width_are_read_as_msgpack_c_writes_them(void 
     }
 }
 
-static void test_an_integer_in_any_longer_form_fails(void **state)
+static void test_an_integer_in_any_longer_form_fails(void **)
 {
-    (void)state;
     static const uint8_t longer[][9] = {
         {0xCC, 0x7F},
         {0xCD, 0x00, 0xFF},
@@ -52,9 +50,8 @@ static void test_an_integer_in_any_longer_form_fails(void **state)
     }
 }
 
-static void test_a_range_holds_at_both_ends(void **state)
+static void test_a_range_holds_at_both_ends(void **)
 {
-    (void)state;
     static const struct cursor_range range = {3, 5};
     for (uint8_t number = 0; number < 10; number++) {
         struct cursor cursor = cursor_of(&number, 1);
@@ -63,9 +60,8 @@ static void test_a_range_holds_at_both_ends(void **state)
     }
 }
 
-static void test_bytes_must_be_there(void **state)
+static void test_bytes_must_be_there(void **)
 {
-    (void)state;
     static const uint8_t bytes[] = {0xC4, 0x03, 'a', 'b', 'c'};
     size_t length = 99;
     struct cursor cursor = cursor_of(bytes, sizeof(bytes));
@@ -79,9 +75,8 @@ static void test_bytes_must_be_there(void **state)
     }
 }
 
-static void test_a_cursor_that_failed_reads_nothing_any_more(void **state)
+static void test_a_cursor_that_failed_reads_nothing_any_more(void **)
 {
-    (void)state;
     static const uint8_t bytes[] = {0xC1, 0x05, 0x91, 0xC4, 0x00};
     size_t length = 0;
     struct cursor cursor = cursor_of(bytes, sizeof(bytes));
@@ -92,9 +87,8 @@ static void test_a_cursor_that_failed_reads_nothing_any_more(void **state)
     assert_false(cursor_is_done(&cursor));
 }
 
-static void test_only_the_known_types_are_stepped_over(void **state)
+static void test_only_the_known_types_are_stepped_over(void **)
 {
-    (void)state;
     for (unsigned type = 0; type < 256; type++) {
         uint8_t bytes[300] = {(uint8_t)type};
         memset(bytes + 1, 0x01, sizeof(bytes) - 1); /* 1, 257... as numbers; 1 as an element */
@@ -108,9 +102,8 @@ static void test_only_the_known_types_are_stepped_over(void **state)
     }
 }
 
-static void test_sec_counts_of_more_than_there_is_fail_at_once(void **state)
+static void test_sec_counts_of_more_than_there_is_fail_at_once(void **)
 {
-    (void)state;
     static const struct {
         uint8_t length;
         uint8_t bytes[8];
@@ -134,9 +127,8 @@ static void test_sec_counts_of_more_than_there_is_fail_at_once(void **state)
 }
 
 /* Random bytes: the cursor ends inside of them or fails, and never reads on. */
-static void test_random_bytes_are_never_read_beyond_their_end(void **state)
+static void test_random_bytes_are_never_read_beyond_their_end(void **)
 {
-    (void)state;
     struct prng prng = {5};
     for (unsigned round = 0; round < 100000; round++) {
         uint8_t bytes[24];
@@ -149,9 +141,8 @@ static void test_random_bytes_are_never_read_beyond_their_end(void **state)
     }
 }
 
-static void test_forms_outside_the_protocol_are_read_only_by_cursor_next(void **state)
+static void test_forms_outside_the_protocol_are_read_only_by_cursor_next(void **)
 {
-    (void)state;
     static const struct {
         uint8_t length;
         uint8_t bytes[9];

@@ -9,9 +9,8 @@
 #include "common/name.h"
 
 /* Computed with Python: hashlib.blake2b(NAME, digest_size=32).hexdigest()[:8] */
-static void test_an_id_is_the_beginning_of_the_hash_of_the_name(void **state)
+static void test_an_id_is_the_beginning_of_the_hash_of_the_name(void **)
 {
-    (void)state;
     assert_int_equal(name_id("swarm"), 0xd13f0a21);
     assert_int_equal(name_id("swarm-1"), 0xd1462cc0);
     assert_int_equal(name_id("ingress"), 0xae032b8b);
@@ -19,9 +18,8 @@ static void test_an_id_is_the_beginning_of_the_hash_of_the_name(void **state)
     assert_int_equal(name_id(""), 0x0e5751c0);
 }
 
-static void test_two_names_may_have_one_id(void **state)
+static void test_two_names_may_have_one_id(void **)
 {
-    (void)state;
     assert_int_equal(name_id("n109809"), 0xb1d1fa72);
     assert_int_equal(name_id("n139505"), 0xb1d1fa72);
 }

@@ -16,9 +16,8 @@ static void assert_scans(const char *text, unsigned base, size_t length, uint64_
     assert_int_equal(number, value);
 }
 
-static void test_scan_stops_at_the_first_character_that_is_no_digit_of_the_base(void **state)
+static void test_scan_stops_at_the_first_character_that_is_no_digit_of_the_base(void **)
 {
-    (void)state;
     assert_scans("250ms", 10, 3, 250);
     assert_scans("007", 10, 3, 7);
     assert_scans("12af", 10, 2, 12);
@@ -27,9 +26,8 @@ static void test_scan_stops_at_the_first_character_that_is_no_digit_of_the_base(
     assert_scans("0x10", 16, 1, 0);
 }
 
-static void test_scan_accepts_neither_blanks_nor_signs(void **state)
+static void test_scan_accepts_neither_blanks_nor_signs(void **)
 {
-    (void)state;
     assert_scans("", 10, 0, 0);
     assert_scans(" 1", 10, 0, 0);
     assert_scans("+1", 10, 0, 0);
@@ -37,12 +35,11 @@ static void test_scan_accepts_neither_blanks_nor_signs(void **state)
     assert_scans("\xb9", 16, 0, 0);
 }
 
-static void test_a_number_that_is_too_large_does_not_wrap_around(void **state)
+static void test_a_number_that_is_too_large_does_not_wrap_around(void **)
 {
     const char *text = "18446744073709551617";
     uint64_t number;
 
-    (void)state;
     assert_scans("18446744073709551614", 10, 20, UINT64_MAX - 1);
     assert_scans(text, 10, 20, UINT64_MAX);
     assert_scans("100000000000000000001", 16, 21, UINT64_MAX);
@@ -52,11 +49,10 @@ static void test_a_number_that_is_too_large_does_not_wrap_around(void **state)
     assert_int_equal(number, UINT64_MAX);
 }
 
-static void test_parse_requires_a_whole_number_within_the_limit(void **state)
+static void test_parse_requires_a_whole_number_within_the_limit(void **)
 {
     uint64_t number = 0;
 
-    (void)state;
     assert_true(number_parse("65535", UINT16_MAX, &number));
     assert_false(number_parse("65536", UINT16_MAX, &number));
     assert_false(number_parse("", UINT16_MAX, &number));
@@ -65,12 +61,11 @@ static void test_parse_requires_a_whole_number_within_the_limit(void **state)
     assert_int_equal(number, 65535);
 }
 
-static void test_next_walks_through_the_columns_of_a_line(void **state)
+static void test_next_walks_through_the_columns_of_a_line(void **)
 {
     const char *text = " 32768\t0x1F -2 end";
     uint64_t number;
 
-    (void)state;
     assert_true(number_next(&text, 10, &number));
     assert_int_equal(number, 32768);
     assert_true(number_next(&text, 16, &number));
@@ -82,9 +77,8 @@ static void test_next_walks_through_the_columns_of_a_line(void **state)
     assert_string_equal(text, " end");
 }
 
-static void test_leading_ignores_what_surrounds_the_number(void **state)
+static void test_leading_ignores_what_surrounds_the_number(void **)
 {
-    (void)state;
     assert_int_equal(number_leading(" 120\r\n", 10), 120);
     assert_int_equal(number_leading("+3", 10), 3);
     assert_int_equal(number_leading("-1", 10), -1);

@@ -35,9 +35,8 @@ static void assert_refused(const struct refused *files, size_t count)
     "state_dir, fail_open, spread, hook, hook_timeout, webhook, webhook_file, webhook_proxy, "  \
     "realtime, log_level, node, vip, pool, check"
 
-static void test_what_has_no_end_is_refused_where_it_begins(void **state)
+static void test_what_has_no_end_is_refused_where_it_begins(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"node \"a\" {\n address = \"192.168.4.1\"\n",
          "f.conf:1: the { on this line has no matching }"},
@@ -56,9 +55,8 @@ static void test_what_has_no_end_is_refused_where_it_begins(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_a_value_that_needs_quotes_says_so(void **state)
+static void test_a_value_that_needs_quotes_says_so(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"port = 71*12\n", "f.conf:1: unexpected *; quote a value that contains this character"},
         {GOOD "check x {\n exec = {/usr/bin/test, -e, /x/*}\n}\n/* end */",
@@ -80,9 +78,8 @@ static void test_a_value_that_needs_quotes_says_so(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_typographic_and_invisible_characters_are_named(void **state)
+static void test_typographic_and_invisible_characters_are_named(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"cluster = \u201ca\u201d", "f.conf:1: unexpected \u201c: replace it with \""},
         {"cluster = \"a\u201d\n",
@@ -98,9 +95,8 @@ static void test_typographic_and_invisible_characters_are_named(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_habits_of_other_files_are_answered(void **state)
+static void test_habits_of_other_files_are_answered(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"cluster: a", "f.conf:1: \"cluster:\" ends with a colon; write cluster = VALUE"},
         {"node: a", "f.conf:1: \"node:\" ends with a colon; write node \"NAME\" {"},
@@ -127,9 +123,8 @@ static void test_habits_of_other_files_are_answered(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_lists_are_refused_with_what_they_need(void **state)
+static void test_lists_are_refused_with_what_they_need(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"port = {7112}\n", "f.conf:1: port: takes a single value; remove the { }"},
         {"node \"a\" { address = {} }",
@@ -153,9 +148,8 @@ static void test_lists_are_refused_with_what_they_need(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_a_value_that_is_missing_is_said_in_its_line(void **state)
+static void test_a_value_that_is_missing_is_said_in_its_line(void **)
 {
-    (void)state;
 #define NO_VALUE "missing value; add one after the =, or remove the key"
     static const struct refused files[] = {
         {"cluster =\nport = 1\n", "f.conf:1: cluster: " NO_VALUE},
@@ -168,9 +162,8 @@ static void test_a_value_that_is_missing_is_said_in_its_line(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_bytes_that_are_no_text_are_refused(void **state)
+static void test_bytes_that_are_no_text_are_refused(void **)
 {
-    (void)state;
     static const struct {
         const char *bytes;
         size_t length;
@@ -197,9 +190,8 @@ static void test_bytes_that_are_no_text_are_refused(void **state)
     }
 }
 
-static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
+static void test_unknown_keys_are_refused_with_what_was_meant(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"cluster = \"a\"\ncolour = 1\n", "f.conf:2: colour: unknown key; valid keys: " TOP_KEYS},
         {"node \"a\" {\n adress = \"192.168.4.1\"\n}\n",
@@ -228,9 +220,8 @@ static void test_unknown_keys_are_refused_with_what_was_meant(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_sections_and_keys_are_refused_with_line(void **state)
+static void test_sections_and_keys_are_refused_with_line(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"\nnode { address = \"192.168.4.1\" }",
          "f.conf:2: node: the section name is missing; write node \"NAME\" {"},
@@ -257,9 +248,8 @@ static void test_sections_and_keys_are_refused_with_line(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_comments_do_not_shift_the_line(void **state)
+static void test_comments_do_not_shift_the_line(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"/* one */ /* two */\n# three\n// four\ncolour = 1\n",
          "f.conf:4: colour: unknown key; valid keys: " TOP_KEYS},
@@ -273,9 +263,8 @@ static void test_comments_do_not_shift_the_line(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_variables_of_the_environment_are_refused_unless_set(void **state)
+static void test_variables_of_the_environment_are_refused_unless_set(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"\ncluster = \"${VG_TEST_UNSET}\"",
          "f.conf:2: cluster: ${VG_TEST_UNSET} is not set in the environment; set it, or write "
@@ -293,9 +282,8 @@ static void test_variables_of_the_environment_are_refused_unless_set(void **stat
     ASSERT_REFUSED(files);
 }
 
-static void test_what_is_missing_is_named(void **state)
+static void test_what_is_missing_is_named(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {"port = 1\n", "f.conf:1: cluster = \"NAME\" is missing"},
         {"cluster = \"a\"\n",
@@ -313,9 +301,8 @@ static void test_what_is_missing_is_named(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_contradictions_between_sections_are_refused(void **state)
+static void test_contradictions_between_sections_are_refused(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {GOOD "node \"c\" {\n address = \"192.168.4.1\"\n}\n",
          "f.conf:6: address: 192.168.4.1 is already an address of node \"a\""},
@@ -361,9 +348,8 @@ static void test_contradictions_between_sections_are_refused(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_names_with_one_hash_are_refused(void **state)
+static void test_names_with_one_hash_are_refused(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {GOOD "node \"" COLLISION_1 "\" { address = 192.168.4.5 }\n"
               "node \"" COLLISION_2 "\" { address = 192.168.4.6 }\n",
@@ -377,18 +363,16 @@ static void test_names_with_one_hash_are_refused(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_control_characters_do_not_reach_the_message(void **state)
+static void test_control_characters_do_not_reach_the_message(void **)
 {
-    (void)state;
     struct conf_error error;
     read_bad("cluster = \"a\x1b[31m\"", &error);
     assert_string_equal(error.text, "f.conf:1: cluster: \"a?[31m\" is not a valid name; expected 1 "
                                     "to 63 letters, digits and . _ : -");
 }
 
-static void test_a_long_value_does_not_hide_what_is_allowed(void **state)
+static void test_a_long_value_does_not_hide_what_is_allowed(void **)
 {
-    (void)state;
     static char text[8192];
     memcpy(text, "port = ", 7);
     memset(text + 7, 'x', sizeof(text) - 8);
@@ -397,9 +381,8 @@ static void test_a_long_value_does_not_hide_what_is_allowed(void **state)
     assert_non_null(strstr(error.text, "expected 1 to 65535"));
 }
 
-static void test_a_long_path_does_not_hide_what_is_wrong(void **state)
+static void test_a_long_path_does_not_hide_what_is_wrong(void **)
 {
-    (void)state;
     static char path[4000];
     struct conf conf;
     struct conf_error error;
@@ -409,9 +392,8 @@ static void test_a_long_path_does_not_hide_what_is_wrong(void **state)
     assert_non_null(strstr(error.text, ": is a directory, not a file"));
 }
 
-static void test_what_is_no_file_is_refused(void **state)
+static void test_what_is_no_file_is_refused(void **)
 {
-    (void)state;
     struct conf conf;
     struct conf_error error;
     assert_int_equal(conf_read_file("/tmp", nullptr, &conf, &error), -1);
@@ -430,9 +412,8 @@ static void test_what_is_no_file_is_refused(void **state)
     assert_int_equal(unlink("fifo"), 0);
 }
 
-static void test_a_file_of_more_than_a_mebibyte_is_refused(void **state)
+static void test_a_file_of_more_than_a_mebibyte_is_refused(void **)
 {
-    (void)state;
     static char text[1024 * 1024 + 1];
     struct conf conf;
     struct conf_error error;
@@ -445,9 +426,8 @@ static void test_a_file_of_more_than_a_mebibyte_is_refused(void **state)
     assert_string_equal(error.text, "f.conf: too large; the limit is 1048576 bytes");
 }
 
-static void test_a_refused_file_leaves_the_result_untouched(void **state)
+static void test_a_refused_file_leaves_the_result_untouched(void **)
 {
-    (void)state;
     struct conf conf, before;
     struct conf_error error;
     memset(&conf, 0x5a, sizeof(conf));
@@ -457,9 +437,8 @@ static void test_a_refused_file_leaves_the_result_untouched(void **state)
     assert_memory_equal(&conf, &before, sizeof(conf));
 }
 
-static void test_connections_are_kept_in_mode_quorum_only_when_that_is_meant(void **state)
+static void test_connections_are_kept_in_mode_quorum_only_when_that_is_meant(void **)
 {
-    (void)state;
     static struct conf conf;
     static const struct refused files[] = {
         {GOOD "vip \"w\" { address = 192.168.4.4 mode = quorum\n keep_connections = 5m }",
@@ -472,9 +451,8 @@ static void test_connections_are_kept_in_mode_quorum_only_when_that_is_meant(voi
     assert_int_equal(conf.vips[0].keep_connections_ns, 0);
 }
 
-static void test_vips_of_one_group_can_be_on_the_same_nodes(void **state)
+static void test_vips_of_one_group_can_be_on_the_same_nodes(void **)
 {
-    (void)state;
     static const struct refused files[] = {
         {GOOD "vip w { address = 192.168.4.4 group = g }\n"
               "vip x { address = 192.168.4.5 mode = quorum\n group = g }",
@@ -486,9 +464,8 @@ static void test_vips_of_one_group_can_be_on_the_same_nodes(void **state)
     ASSERT_REFUSED(files);
 }
 
-static void test_vips_share_a_mac_address_only_in_a_group_or_on_different_interfaces(void **state)
+static void test_vips_share_a_mac_address_only_in_a_group_or_on_different_interfaces(void **)
 {
-    (void)state;
     static struct conf conf;
     static const struct refused files[] = {
         {GOOD "vip w { address = 192.168.4.4 mac = 02:00:00:00:00:01 }\n"

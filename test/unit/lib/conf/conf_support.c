@@ -27,9 +27,8 @@ int directory_leave(void **state)
     return 0;
 }
 
-int environment_clear(void **state)
+int environment_clear(void **)
 {
-    (void)state;
     for (char **entry = environ; *entry != nullptr;) {
         char name[128];
         (void)snprintf(name, sizeof(name), "%.*s", (int)strcspn(*entry, "="), *entry);

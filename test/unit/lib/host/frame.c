@@ -36,41 +36,37 @@ static void assert_bytes(const struct frame *frame, const char *expected)
     assert_string_equal(text, expected);
 }
 
-static void test_a_gratuitous_request_names_the_vip_twice(void **state)
+static void test_a_gratuitous_request_names_the_vip_twice(void **)
 {
     struct frame frame;
 
-    (void)state;
     frame_arp_request(mac, vip4, &frame);
     assert_bytes(&frame, "ff ff ff ff ff ff 02 00 5e 00 10 01 08 06 00 01 08 00 06 04 00 01 "
                          "02 00 5e 00 10 01 c0 a8 04 03 00 00 00 00 00 00 c0 a8 04 03");
 }
 
-static void test_a_gratuitous_reply_has_the_senders_mac_as_target(void **state)
+static void test_a_gratuitous_reply_has_the_senders_mac_as_target(void **)
 {
     struct frame frame;
 
-    (void)state;
     frame_arp_reply(mac, vip4, &frame);
     assert_bytes(&frame, "ff ff ff ff ff ff 02 00 5e 00 10 01 08 06 00 01 08 00 06 04 00 02 "
                          "02 00 5e 00 10 01 c0 a8 04 03 02 00 5e 00 10 01 c0 a8 04 03");
 }
 
-static void test_an_arp_probe_claims_nothing(void **state)
+static void test_an_arp_probe_claims_nothing(void **)
 {
     struct frame frame;
 
-    (void)state;
     build_probe(mac, AF_INET, vip4, &frame);
     assert_bytes(&frame, "ff ff ff ff ff ff 02 00 5e 00 10 01 08 06 00 01 08 00 06 04 00 01 "
                          "02 00 5e 00 10 01 00 00 00 00 00 00 00 00 00 00 c0 a8 04 03");
 }
 
-static void test_an_advertisement_overrides_and_was_not_asked_for(void **state)
+static void test_an_advertisement_overrides_and_was_not_asked_for(void **)
 {
     struct frame frame;
 
-    (void)state;
     frame_advertisement(mac, vip6, false, &frame);
     assert_bytes(&frame, "33 33 00 00 00 01 02 00 5e 00 10 01 86 dd 60 00 00 00 00 20 3a ff "
                          "20 01 0d b8 00 00 00 00 00 00 00 00 00 04 00 03 "
@@ -80,11 +76,10 @@ static void test_an_advertisement_overrides_and_was_not_asked_for(void **state)
                          "02 01 02 00 5e 00 10 01");
 }
 
-static void test_a_router_says_so_in_its_advertisement(void **state)
+static void test_a_router_says_so_in_its_advertisement(void **)
 {
     struct frame frame;
 
-    (void)state;
     frame_advertisement(mac, vip6, true, &frame);
     assert_bytes(&frame, "33 33 00 00 00 01 02 00 5e 00 10 01 86 dd 60 00 00 00 00 20 3a ff "
                          "20 01 0d b8 00 00 00 00 00 00 00 00 00 04 00 03 "
@@ -94,11 +89,10 @@ static void test_a_router_says_so_in_its_advertisement(void **state)
                          "02 01 02 00 5e 00 10 01");
 }
 
-static void test_a_solicitation_goes_to_the_group_of_the_address(void **state)
+static void test_a_solicitation_goes_to_the_group_of_the_address(void **)
 {
     struct frame frame;
 
-    (void)state;
     build_probe(mac, AF_INET6, vip6, &frame);
     assert_bytes(&frame, "33 33 ff 04 00 03 02 00 5e 00 10 01 86 dd 60 00 00 00 00 18 3a ff "
                          "00 00 00 00 00 00 00 00 00 00 00 00 00 00 00 00 "
@@ -107,13 +101,12 @@ static void test_a_solicitation_goes_to_the_group_of_the_address(void **state)
                          "20 01 0d b8 00 00 00 00 00 00 00 00 00 04 00 03");
 }
 
-static void test_a_new_destination_changes_nothing_else(void **state)
+static void test_a_new_destination_changes_nothing_else(void **)
 {
     const uint8_t gateway[6] = {2, 3, 4, 5, 6, 7};
     struct frame before;
     struct frame after;
 
-    (void)state;
     frame_advertisement(mac, vip6, false, &before);
     after = before;
     frame_set_destination(&after, gateway);
@@ -122,12 +115,11 @@ static void test_a_new_destination_changes_nothing_else(void **state)
     assert_int_equal(after.length, before.length);
 }
 
-static void test_arp_claims_its_sender_address(void **state)
+static void test_arp_claims_its_sender_address(void **)
 {
     struct frame_binding binding;
     struct frame frame;
 
-    (void)state;
     frame_arp_reply(mac, vip4, &frame);
     assert_true(frame_parse(frame.bytes, frame.length, &binding));
     assert_int_equal(binding.address.family, AF_INET);
@@ -135,12 +127,11 @@ static void test_arp_claims_its_sender_address(void **state)
     assert_memory_equal(binding.mac, mac, 6);
 }
 
-static void test_an_advertisement_claims_its_target_for_the_mac_in_its_option(void **state)
+static void test_an_advertisement_claims_its_target_for_the_mac_in_its_option(void **)
 {
     struct frame_binding binding;
     struct frame frame;
 
-    (void)state;
     frame_advertisement(mac, vip6, false, &frame);
     frame.bytes[6] ^= 0xff; /* sent by another, on behalf of the owner */
     assert_true(frame_parse(frame.bytes, frame.length, &binding));
@@ -152,12 +143,11 @@ static void test_an_advertisement_claims_its_target_for_the_mac_in_its_option(vo
     assert_memory_equal(binding.mac, frame.bytes + 6, 6);
 }
 
-static void test_a_frame_that_is_cut_claims_nothing(void **state)
+static void test_a_frame_that_is_cut_claims_nothing(void **)
 {
     struct frame_binding binding;
     struct frame frame;
 
-    (void)state;
     frame_arp_reply(mac, vip4, &frame);
     for (size_t length = 0; length < frame.length; length++)
         assert_false(frame_parse(frame.bytes, length, &binding));
@@ -173,7 +163,7 @@ struct change_case {
     uint8_t value;
 };
 
-static void test_a_frame_of_another_kind_claims_nothing(void **state)
+static void test_a_frame_of_another_kind_claims_nothing(void **)
 {
     static const struct change_case cases[] = {
         {"an ethertype", false, 13, 0x07},
@@ -187,7 +177,6 @@ static void test_a_frame_of_another_kind_claims_nothing(void **state)
         {"a code", true, 55, 1},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct frame_binding binding;
         struct frame frame;
@@ -202,7 +191,7 @@ static void test_a_frame_of_another_kind_claims_nothing(void **state)
     }
 }
 
-static void test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip(void **unused)
+static void test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip(void **)
 {
     const struct frame_link sent = {.kind = FRAME_LINK_NEIGHBOUR_REPLY,
                                     .rank = 200,
@@ -218,7 +207,6 @@ static void test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip(void **
     struct frame again;
     struct frame probe;
 
-    (void)unused;
     frame_link(&sent, &frame);
     build_probe(sent.mac, AF_INET, sent.target, &probe);
     assert_memory_equal(frame.bytes, probe.bytes, probe.length);
@@ -240,11 +228,10 @@ static void test_a_link_probe_is_an_arp_probe_that_survives_a_round_trip(void **
 }
 
 /* Whatever the length of the packet, and whatever its UDP header says. */
-static void test_an_overheard_beacon_is_only_what_came_and_fits(void **state)
+static void test_an_overheard_beacon_is_only_what_came_and_fits(void **)
 {
     int fds[2];
 
-    (void)state;
     assert_int_equal(socketpair(AF_UNIX, SOCK_DGRAM, 0, fds), 0);
     for (size_t head = 28; head <= 48; head += 20)
         for (size_t length = 0; length < 80; length++)

@@ -50,12 +50,11 @@ static pid_t start_changes(void)
     _exit(127);
 }
 
-static void test_what_changes_while_it_is_listed_is_listed_again(void **state)
+static void test_what_changes_while_it_is_listed_is_listed_again(void **)
 {
     unsigned failed = 0;
     pid_t child;
 
-    (void)state;
     if (!namespace_enter() || system("ip link set lo up") != 0)
         SKIP_BECAUSE("no network namespace can be made");
     feed_ip("add", ADDRESSES);

@@ -57,9 +57,8 @@ static void name_vip(const char *text, const char *interface)
     (void)snprintf(conf.vips[0].interface, sizeof(conf.vips[0].interface), "%s", interface);
 }
 
-static int set_up(void **state)
+static int set_up(void **)
 {
-    (void)state;
     memset(&conf, 0, sizeof(conf));
     conf.vip_count = 1;
     host = (struct host){.link_count = 2, .links = links, .addresses = addresses, .routes = routes};
@@ -80,9 +79,8 @@ static void assert_needed(const struct kernel_address *found, const char *words)
         fail_msg("expected \"%s\", but got \"%s\"", words, why != nullptr ? why : "no reason");
 }
 
-static void only_a_permanent_copy_on_the_own_interface_is_a_leftover(void **state)
+static void only_a_permanent_copy_on_the_own_interface_is_a_leftover(void **)
 {
-    (void)state;
     name_vip("10.0.0.10", "");
     assert_false(leftover_matches(&conf, &host, add(ETH0, "10.0.0.1", 24)));
     assert_false(leftover_matches(&conf, &host, add(ETH0, "10.0.0.100", 32)));
@@ -100,9 +98,8 @@ static void only_a_permanent_copy_on_the_own_interface_is_a_leftover(void **stat
     assert_false(leftover_matches(&conf, &host, found));
 }
 
-static void a_configured_interface_counts_more_than_the_routes(void **state)
+static void a_configured_interface_counts_more_than_the_routes(void **)
 {
-    (void)state;
     name_vip("10.0.0.10", "eth1");
     (void)add(ETH0, "10.0.0.1", 24);
     (void)add(ETH1, "10.1.0.1", 24);
@@ -110,9 +107,8 @@ static void a_configured_interface_counts_more_than_the_routes(void **state)
     assert_deletable(add(ETH1, "10.0.0.10", 32));
 }
 
-static void neither_a_vip_nor_a_link_local_address_stands_in_for_the_last_one(void **state)
+static void neither_a_vip_nor_a_link_local_address_stands_in_for_the_last_one(void **)
 {
-    (void)state;
     name_vip("10.0.0.10", "eth0");
     name_vip("10.0.0.11", "eth0");
     name_vip("fd00::10", "eth0");
@@ -127,9 +123,8 @@ static void neither_a_vip_nor_a_link_local_address_stands_in_for_the_last_one(vo
     assert_deletable(found);
 }
 
-static void a_primary_address_goes_only_if_its_secondary_ones_are_leftovers_too(void **state)
+static void a_primary_address_goes_only_if_its_secondary_ones_are_leftovers_too(void **)
 {
-    (void)state;
     name_vip("203.0.113.1", "eth0");
     name_vip("203.0.113.2", "eth0");
     conf.addresses[0].prefix = conf.addresses[1].prefix = 29;
@@ -144,9 +139,8 @@ static void a_primary_address_goes_only_if_its_secondary_ones_are_leftovers_too(
     assert_deletable(secondary);
 }
 
-static void the_only_route_to_a_peer_or_to_the_vip_stays(void **state)
+static void the_only_route_to_a_peer_or_to_the_vip_stays(void **)
 {
-    (void)state;
     name_vip("10.0.0.10", "");
     (void)add(ETH0, "192.168.9.1", 24);
     const struct kernel_address *found = add(ETH0, "10.0.0.10", 24);
@@ -161,9 +155,8 @@ static void the_only_route_to_a_peer_or_to_the_vip_stays(void **state)
     assert_needed(found, "heartbeats");
 }
 
-static void the_address_in_the_network_of_the_gateway_stays_even_if_it_is_newer(void **state)
+static void the_address_in_the_network_of_the_gateway_stays_even_if_it_is_newer(void **)
 {
-    (void)state;
     name_vip("10.0.0.10", "eth0");
     conf.addresses[0].prefix = 24;
     (void)add(ETH0, "192.168.9.1", 24);
@@ -178,10 +171,8 @@ static void the_address_in_the_network_of_the_gateway_stays_even_if_it_is_newer(
     assert_needed(found, "main address");
 }
 
-static void the_oldest_address_stays_unless_another_has_it_or_the_gateway_in_its_network(
-    void **state)
+static void the_oldest_address_stays_unless_another_has_it_or_the_gateway_in_its_network(void **)
 {
-    (void)state;
     name_vip("10.0.0.10", "eth0");
     const struct kernel_address *found = add(ETH0, "10.0.0.10", 32);
 
@@ -195,9 +186,8 @@ static void the_oldest_address_stays_unless_another_has_it_or_the_gateway_in_its
 }
 
 /* Linux lists the newest IPv6 address first. */
-static void the_oldest_ipv6_address_stays_behind_a_link_local_gateway(void **state)
+static void the_oldest_ipv6_address_stays_behind_a_link_local_gateway(void **)
 {
-    (void)state;
     name_vip("fd00::10", "eth0");
     name_vip("fd01::10", "eth0");
     host.gateway_ipv6 = parse("fe80::1", 128);

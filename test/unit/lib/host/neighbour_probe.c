@@ -26,9 +26,8 @@ static struct neighbour_probe after_silence(void)
     return probe;
 }
 
-static void test_a_host_that_replies_gets_one_broadcast_and_then_unicasts(void **state)
+static void test_a_host_that_replies_gets_one_broadcast_and_then_unicasts(void **)
 {
-    (void)state;
     struct neighbour_probe probe = {0};
 
     for (unsigned i = 0; i < 10; i++) {
@@ -38,18 +37,16 @@ static void test_a_host_that_replies_gets_one_broadcast_and_then_unicasts(void *
     }
 }
 
-static void test_a_reply_that_may_come_from_a_cache_does_not_count(void **state)
+static void test_a_reply_that_may_come_from_a_cache_does_not_count(void **)
 {
-    (void)state;
     struct neighbour_probe probe = after_silence();
 
     assert_false(neighbour_probe_note(&probe, &router, 1));
     assert_non_null(neighbour_probe_next(&probe));
 }
 
-static void test_a_host_answers_only_broadcasts_until_one_is_unanswered(void **state)
+static void test_a_host_answers_only_broadcasts_until_one_is_unanswered(void **)
 {
-    (void)state;
     struct neighbour_probe probe = after_silence();
     struct frame_binding request = router;
 
@@ -66,9 +63,8 @@ static void test_a_host_answers_only_broadcasts_until_one_is_unanswered(void **s
     assert_false(probe.answers_only_broadcast);
 }
 
-static void test_a_replaced_router_is_found(void **state)
+static void test_a_replaced_router_is_found(void **)
 {
-    (void)state;
     struct neighbour_probe probe = after_silence();
     struct frame_binding other = router;
 
@@ -88,9 +84,8 @@ static void run_by_broadcast(struct neighbour_probe *probe, bool confirms)
     (void)neighbour_probe_note(probe, &router, confirms ? 2 : 1 + NEIGHBOUR_PROBE_REPLY_NS);
 }
 
-static void test_a_cautious_caller_sends_unicasts_after_four_confirmations_in_a_row(void **state)
+static void test_a_cautious_caller_sends_unicasts_after_four_confirmations_in_a_row(void **)
 {
-    (void)state;
     struct neighbour_probe probe = {.address = router.address};
 
     for (unsigned run = 0; run < 8; run++)

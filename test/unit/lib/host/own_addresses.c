@@ -75,11 +75,10 @@ static void expect(const char *wanted, unsigned further_count)
     assert_int_equal(self->unicast_only_count, further_count);
 }
 
-static int set_up(void **unused)
+static int set_up(void **)
 {
     static struct kernel_link links[] = {{.ifindex = VIP_LINK, .name = "eth0"},
                                          {.ifindex = PRIVATE_LINK, .name = "eth1"}};
-    (void)unused;
     memset(&conf, 0, sizeof(conf));
     conf.node_count = conf.vip_count = 1;
     conf.address_count = 1;
@@ -97,9 +96,8 @@ static int set_up(void **unused)
     return 0;
 }
 
-static void the_way_to_a_seed_comes_last_and_goes_with_the_seed(void **unused)
+static void the_way_to_a_seed_comes_last_and_goes_with_the_seed(void **)
 {
-    (void)unused;
     (void)add(VIP_LINK, "203.0.113.2");
     give_seed("10.0.0.3");
     expect("203.0.113.2, 10.0.0.2", 1);
@@ -109,9 +107,8 @@ static void the_way_to_a_seed_comes_last_and_goes_with_the_seed(void **unused)
     expect("203.0.113.2", 0);
 }
 
-static void a_seed_on_the_link_of_a_vip_or_on_this_host_adds_nothing(void **unused)
+static void a_seed_on_the_link_of_a_vip_or_on_this_host_adds_nothing(void **)
 {
-    (void)unused;
     (void)add(VIP_LINK, "203.0.113.2");
     give_seed("203.0.113.3");
     expect("203.0.113.2", 0);
@@ -119,9 +116,8 @@ static void a_seed_on_the_link_of_a_vip_or_on_this_host_adds_nothing(void **unus
     expect("203.0.113.2", 0);
 }
 
-static void the_further_path_of_a_member_is_taken_up_but_not_by_the_default_route(void **unused)
+static void the_further_path_of_a_member_is_taken_up_but_not_by_the_default_route(void **)
 {
-    (void)unused;
     (void)add(VIP_LINK, "203.0.113.2");
     add_member("203.0.113.3", "198.51.100.3");
     expect("203.0.113.2", 0);
@@ -131,18 +127,16 @@ static void the_further_path_of_a_member_is_taken_up_but_not_by_the_default_rout
     expect("203.0.113.2, 10.0.0.2", 1);
 }
 
-static void the_order_does_not_depend_on_which_address_came_first(void **unused)
+static void the_order_does_not_depend_on_which_address_came_first(void **)
 {
-    (void)unused;
     give_seed("198.51.100.3");
     expect("192.0.2.2", 0);
     (void)add(VIP_LINK, "203.0.113.2");
     expect("203.0.113.2, 192.0.2.2", 1);
 }
 
-static void only_a_better_address_replaces_the_one_in_use(void **unused)
+static void only_a_better_address_replaces_the_one_in_use(void **)
 {
-    (void)unused;
     (void)add(VIP_LINK, "172.16.0.2");
     expect("172.16.0.2", 0);
     struct kernel_address *late = add(VIP_LINK, "203.0.113.7");
@@ -154,9 +148,8 @@ static void only_a_better_address_replaces_the_one_in_use(void **unused)
     expect("203.0.113.2", 0);
 }
 
-static void a_heartbeat_interface_is_waited_for_and_keeps_the_order(void **unused)
+static void a_heartbeat_interface_is_waited_for_and_keeps_the_order(void **)
 {
-    (void)unused;
     memcpy(conf.words, "eth9\0eth1", sizeof("eth9\0eth1"));
     conf.words_length = sizeof("eth9\0eth1");
     conf.heartbeat_interfaces.count = 1;

@@ -15,9 +15,8 @@ static struct frame_binding reply(uint8_t host, uint8_t address)
                                   .mac = {2, [5] = host}};
 }
 
-static void test_a_suspect_must_itself_reply_for_both_samples(void **state)
+static void test_a_suspect_must_itself_reply_for_both_samples(void **)
 {
-    (void)state;
     const struct frame_binding first = reply(1, 228);
     const struct frame_binding second = reply(1, 36);
     const struct frame_binding others[] = {first, first, reply(2, 36), reply(1, 100)};
@@ -33,9 +32,8 @@ static void test_a_suspect_must_itself_reply_for_both_samples(void **state)
     assert_false(proxy_is_proven(proxy_find_suspect(&suspects, others[2].mac)));
 }
 
-static void test_a_new_suspect_replaces_its_former_entry_or_the_oldest(void **state)
+static void test_a_new_suspect_replaces_its_former_entry_or_the_oldest(void **)
 {
-    (void)state;
     struct proxy_suspects suspects = {0};
 
     assert_null(proxy_find_suspect(&suspects, (const uint8_t[FRAME_MAC_BYTES]){0}));

@@ -49,9 +49,8 @@ static struct sender usual_sender(enum sender_port port)
     return ret;
 }
 
-static void test_the_sender_follows_from_the_port_and_the_purpose(void **state)
+static void test_the_sender_follows_from_the_port_and_the_purpose(void **)
 {
-    (void)state;
     static const struct {
         enum sender_port port;
         enum sender_purpose purpose;
@@ -82,9 +81,8 @@ static void test_the_sender_follows_from_the_port_and_the_purpose(void **state)
     }
 }
 
-static void test_an_ipv6_host_is_not_probed_without_a_usable_address(void **state)
+static void test_an_ipv6_host_is_not_probed_without_a_usable_address(void **)
 {
-    (void)state;
     const struct kernel_address unusable[] = {
         {.address = parse("fe80::2"), .flags = IFA_F_TENTATIVE},
         {.address = parse("fe80::3"), .flags = IFA_F_DADFAILED},
@@ -107,9 +105,8 @@ static void test_an_ipv6_host_is_not_probed_without_a_usable_address(void **stat
     expect_address(frame.bytes + AT_IP_SOURCE, "fd00::2");
 }
 
-static void test_only_a_solicitation_for_a_vip_goes_to_all_nodes(void **state)
+static void test_only_a_solicitation_for_a_vip_goes_to_all_nodes(void **)
 {
-    (void)state;
     const struct sender sender = usual_sender(SENDER_PORT_OPEN);
     const struct conf_address target = parse("fd00::9");
     struct frame frame;
@@ -174,9 +171,8 @@ static const struct {
     {SENDER_PORT_OPEN, V6, {SENDER_SAMPLE, .is_held = true}, {"fe80::2", DERIVED}},
 };
 
-static void test_the_forms_for_a_vip_follow_from_the_port_and_the_occasion(void **state)
+static void test_the_forms_for_a_vip_follow_from_the_port_and_the_occasion(void **)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(vip_rows); i++) {
         const struct sender sender = usual_sender(vip_rows[i].port);
         const struct conf_address target = parse(vip_rows[i].target);
@@ -188,9 +184,8 @@ static void test_the_forms_for_a_vip_follow_from_the_port_and_the_occasion(void 
     }
 }
 
-static void test_a_vip_is_solicited_from_the_derived_address_if_there_is_no_other(void **state)
+static void test_a_vip_is_solicited_from_the_derived_address_if_there_is_no_other(void **)
 {
-    (void)state;
     const struct conf_address target = parse(V6);
     const struct sender_vip_probe probe = {.occasion = SENDER_SILENT_HOLDER, .target = &target};
     struct sender sender = {.mac = {2, [5] = 2}};
@@ -200,9 +195,8 @@ static void test_a_vip_is_solicited_from_the_derived_address_if_there_is_no_othe
     expect_senders(sender_build_for_vip(&sender, &probe), DERIVED, nullptr);
 }
 
-static void test_a_gateway_outside_the_own_networks_is_asked_in_both_forms(void **state)
+static void test_a_gateway_outside_the_own_networks_is_asked_in_both_forms(void **)
 {
-    (void)state;
     const struct conf_address gateways[] = {parse("10.0.1.1"), parse("10.7.0.1"), parse("fe80::1")};
     struct sender sender = usual_sender(SENDER_PORT_UNTESTED);
 
@@ -212,9 +206,8 @@ static void test_a_gateway_outside_the_own_networks_is_asked_in_both_forms(void 
     assert_int_equal(sender_build_for_gateway(&sender, &gateways[2], nullptr).count, 0);
 }
 
-static void test_an_ordinary_link_frame_has_a_target_and_is_never_a_reply(void **state)
+static void test_an_ordinary_link_frame_has_a_target_and_is_never_a_reply(void **)
 {
-    (void)state;
     const struct sender sender = usual_sender(SENDER_PORT_FILTERED);
     struct frame_link link = {.kind = FRAME_LINK_ECHO_REQUEST};
     struct frame frame;

@@ -26,14 +26,13 @@ static size_t wrap_ipv4(const uint8_t *payload, size_t size, uint8_t packet[stat
     return IPV4_HEADER + size;
 }
 
-static void test_vrrp_of_both_versions_gives_its_addresses(void **state)
+static void test_vrrp_of_both_versions_gives_its_addresses(void **)
 {
     static const uint8_t advertisement[] = {0x21, 51, 100, 2,   0,  1, 0, 0,
                                             10,   0,  0,   100, 10, 0, 0, 101};
     struct vrrp_advert speaker;
     uint8_t packet[128];
     const size_t length = wrap_ipv4(advertisement, sizeof(advertisement), packet);
-    (void)state;
 
     for (unsigned version = 2; version <= 3; version++) {
         packet[IPV4_HEADER] = (uint8_t)(version << 4 | 1);
@@ -48,12 +47,11 @@ static void test_vrrp_of_both_versions_gives_its_addresses(void **state)
     }
 }
 
-static void test_carp_is_told_from_vrrp_by_its_length_and_says_no_address(void **state)
+static void test_carp_is_told_from_vrrp_by_its_length_and_says_no_address(void **)
 {
     uint8_t advertisement[36] = {0x21, 7, 0, 7, 0, 1};
     struct vrrp_advert speaker;
     uint8_t packet[128];
-    (void)state;
 
     assert_true(
         vrrp_parse(packet, wrap_ipv4(advertisement, sizeof(advertisement), packet), &speaker));
@@ -62,11 +60,10 @@ static void test_carp_is_told_from_vrrp_by_its_length_and_says_no_address(void *
     assert_int_equal(speaker.address_count, 0);
 }
 
-static void test_vrrp_over_ipv6_gives_ipv6_addresses(void **state)
+static void test_vrrp_over_ipv6_gives_ipv6_addresses(void **)
 {
     uint8_t packet[IPV6_HEADER + 8 + 16] = {0};
     struct vrrp_advert speaker;
-    (void)state;
 
     packet[0] = 0x60;
     packet[6] = VRRP_PROTOCOL;
@@ -80,13 +77,12 @@ static void test_vrrp_over_ipv6_gives_ipv6_addresses(void **state)
     assert_int_equal(speaker.addresses[0].bytes[0], 0xfd);
 }
 
-static void test_counts_that_lie_and_packets_that_are_cut_are_harmless(void **state)
+static void test_counts_that_lie_and_packets_that_are_cut_are_harmless(void **)
 {
     static const uint8_t liar[] = {0x31, 51, 100, 255, 0, 1, 0, 0, 10, 0, 0, 100, 10};
     struct vrrp_advert speaker;
     uint8_t packet[128];
     size_t length = wrap_ipv4(liar, sizeof(liar), packet);
-    (void)state;
 
     assert_true(vrrp_parse(packet, length, &speaker));
     assert_int_equal(speaker.address_count, 1);
@@ -105,14 +101,13 @@ static void test_counts_that_lie_and_packets_that_are_cut_are_harmless(void **st
         assert_false(vrrp_parse(packet, length, &speaker));
 }
 
-static void test_arp_answers_name_a_mac_and_our_own_probe_names_nobody(void **state)
+static void test_arp_answers_name_a_mac_and_our_own_probe_names_nobody(void **)
 {
     static const uint8_t mac[] = {2, 0, 0, 0, 0, 1};
     static const uint8_t wanted[] = {10, 0, 0, 100};
     static const uint8_t nobody[4];
     struct frame frame;
     struct frame_binding found;
-    (void)state;
 
     struct conf_address target = {.family = AF_INET};
     memcpy(target.bytes, wanted, sizeof(wanted));

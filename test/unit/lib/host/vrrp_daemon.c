@@ -35,9 +35,8 @@ static unsigned count(uint8_t family, const char *lines)
     return ret;
 }
 
-static void sockets_for_vrrp_and_ah_count_and_others_do_not(void **state)
+static void sockets_for_vrrp_and_ah_count_and_others_do_not(void **)
 {
-    (void)state;
     assert_int_equal(count(AF_INET, ""), 0);
     assert_int_equal(count(AF_INET, LINE("00000070:0001") LINE("00000000:00FF")), 0);
     assert_int_equal(count(AF_INET, VRRP_IPV4 LINE("0100000A:0070")), 2);
@@ -45,9 +44,8 @@ static void sockets_for_vrrp_and_ah_count_and_others_do_not(void **state)
     assert_int_equal(count(AF_INET6, VRRP_IPV6), 1);
 }
 
-static void each_marker_accounts_for_one_socket(void **state)
+static void each_marker_accounts_for_one_socket(void **)
 {
-    (void)state;
     assert_int_equal(count(AF_INET, MARKER_IPV4), 0);
     assert_int_equal(count(AF_INET, VRRP_IPV4 MARKER_IPV4 MARKER_IPV4 VRRP_IPV4), 0);
     assert_int_equal(count(AF_INET, VRRP_IPV4 MARKER_IPV4 VRRP_IPV4), 1);

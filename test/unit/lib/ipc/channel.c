@@ -39,9 +39,8 @@ static int tear_down(void **state)
     return close(pair->ends[0]);
 }
 
-static void test_a_message_is_valid_only_in_its_direction_and_at_its_length(void **state)
+static void test_a_message_is_valid_only_in_its_direction_and_at_its_length(void **)
 {
-    (void)state;
     for (unsigned bit = 1; bit <= IPC_GATEWAY; bit <<= 1)
         for (size_t length = 0; length <= sizeof(stops) + 1; length++)
             assert_int_equal(ipc_is_valid((enum ipc_direction)bit, &stops, length),

@@ -35,12 +35,11 @@ static void close_all(const struct loop_waiter *waiter, int fd)
     (void)close(fd);
 }
 
-static void test_a_source_wakes_the_loop_only_while_it_is_watched_for_that_event(void **unused)
+static void test_a_source_wakes_the_loop_only_while_it_is_watched_for_that_event(void **)
 {
     struct loop_waiter waiter;
     const int fd = eventfd(0, 0);
 
-    (void)unused;
     assert_int_equal(loop_waiter_open(&waiter), 0);
     assert_int_equal(wait_for(&waiter, fd, POLLOUT, LONG_NS), POLLOUT);
     assert_int_equal(wait_for(&waiter, fd, POLLIN, SHORT_NS), -1);
@@ -51,12 +50,11 @@ static void test_a_source_wakes_the_loop_only_while_it_is_watched_for_that_event
     close_all(&waiter, fd);
 }
 
-static void test_a_new_source_with_the_number_of_a_closed_one_wakes_the_loop(void **unused)
+static void test_a_new_source_with_the_number_of_a_closed_one_wakes_the_loop(void **)
 {
     struct loop_waiter waiter;
     const int fd = eventfd(0, 0);
 
-    (void)unused;
     assert_int_equal(loop_waiter_open(&waiter), 0);
     assert_int_equal(wait_for(&waiter, fd, POLLIN, SHORT_NS), -1);
     (void)close(fd);

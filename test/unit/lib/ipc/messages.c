@@ -165,9 +165,8 @@ static const struct validity_case cases[] = {
     {"another unknown type", {.type = 63}, false, false},
 };
 
-static void test_each_side_may_only_say_what_its_types_allow(void **state)
+static void test_each_side_may_only_say_what_its_types_allow(void **)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct validity_case *c = &cases[i];
         const size_t size = sizeof(c->message);
@@ -179,11 +178,10 @@ static void test_each_side_may_only_say_what_its_types_allow(void **state)
     }
 }
 
-static void test_a_last_will_is_for_another_node_and_of_its_size(void **state)
+static void test_a_last_will_is_for_another_node_and_of_its_size(void **)
 {
     struct ipc_will will = {.type = IPC_WILL, .node = 1, .length = 3, .bytes = {7, 8, 9}};
 
-    (void)state;
     assert_true(ipc_valid_will(&will, sizeof(will), 3, 0));
     assert_false(ipc_valid_will(&will, sizeof(will) - 1, 3, 0));
     assert_false(ipc_valid_will(&will, sizeof(will) + 1, 3, 0));
@@ -202,23 +200,21 @@ static void test_a_last_will_is_for_another_node_and_of_its_size(void **state)
     assert_false(ipc_valid_will(&will, sizeof(will), 3, 0));
 }
 
-static void test_a_message_of_another_length_is_not_valid(void **state)
+static void test_a_message_of_another_length_is_not_valid(void **)
 {
     const struct ipc_message message = {.type = IPC_STOPPED};
     char bytes[2 * sizeof(message)] = {0};
 
-    (void)state;
     memcpy(bytes, &message, sizeof(message));
     for (size_t length = 0; length < sizeof(bytes); length++)
         assert_int_equal(ipc_valid_from_engine(bytes, length, VIPS), length == sizeof(message));
 }
 
-static void test_a_message_may_lie_at_an_odd_address(void **state)
+static void test_a_message_may_lie_at_an_odd_address(void **)
 {
     const struct ipc_message message = {.type = IPC_STOP};
     char bytes[sizeof(message) + 1];
 
-    (void)state;
     memcpy(bytes + 1, &message, sizeof(message));
     assert_true(ipc_valid_from_keeper(bytes + 1, sizeof(message), VIPS, ADDRESSES));
 }
@@ -228,13 +224,12 @@ static void pair_open(int ends[static 2])
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
 }
 
-static void test_a_message_arrives_as_it_was_sent(void **state)
+static void test_a_message_arrives_as_it_was_sent(void **)
 {
     const struct ipc_message sent = {.type = IPC_ADD, .vip = 1, .deadline_ns = 5, .sequence = 7};
     struct ipc_message received;
     int ends[2];
 
-    (void)state;
     pair_open(ends);
     assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), -EAGAIN);
     assert_int_equal(ipc_send(ends[0], &sent), 0);
@@ -244,13 +239,12 @@ static void test_a_message_arrives_as_it_was_sent(void **state)
     (void)close(ends[1]);
 }
 
-static void test_a_datagram_that_is_too_long_shows_its_length(void **state)
+static void test_a_datagram_that_is_too_long_shows_its_length(void **)
 {
     const char bytes[sizeof(struct ipc_message) + 8] = {0};
     struct ipc_message received;
     int ends[2];
 
-    (void)state;
     pair_open(ends);
     assert_int_equal(send(ends[0], bytes, sizeof(bytes), 0), sizeof(bytes));
     assert_int_equal(ipc_receive_raw(ends[1], &received, sizeof(received)), sizeof(bytes));
@@ -258,13 +252,12 @@ static void test_a_datagram_that_is_too_long_shows_its_length(void **state)
     (void)close(ends[1]);
 }
 
-static void test_a_dead_peer_is_end_of_file_and_broken_pipe(void **state)
+static void test_a_dead_peer_is_end_of_file_and_broken_pipe(void **)
 {
     const struct ipc_message message = {.type = IPC_STOP};
     struct ipc_message received;
     int ends[2];
 
-    (void)state;
     pair_open(ends);
     assert_int_equal(ipc_send(ends[1], &message), 0);
     (void)close(ends[0]); /* with the message unread */
@@ -273,14 +266,13 @@ static void test_a_dead_peer_is_end_of_file_and_broken_pipe(void **state)
     (void)close(ends[1]);
 }
 
-static void test_the_last_words_of_a_dead_peer_are_heard_though_it_read_nothing(void **state)
+static void test_the_last_words_of_a_dead_peer_are_heard_though_it_read_nothing(void **)
 {
     const struct ipc_message unread = {.type = IPC_STOP};
     const struct ipc_message last = {.type = IPC_STOPPED};
     struct ipc_message received;
     int ends[2];
 
-    (void)state;
     pair_open(ends);
     assert_int_equal(ipc_send(ends[1], &unread), 0);
     assert_int_equal(ipc_send(ends[0], &last), 0);
@@ -291,7 +283,7 @@ static void test_the_last_words_of_a_dead_peer_are_heard_though_it_read_nothing(
     (void)close(ends[1]);
 }
 
-static void test_the_last_results_of_a_dead_checker_are_heard_though_it_read_nothing(void **state)
+static void test_the_last_results_of_a_dead_checker_are_heard_though_it_read_nothing(void **)
 {
     const struct ipc_hook_call unread = {.type = IPC_CHECKER_HOOK_CALL, .event = IPC_EVENT_HEALTH};
     const struct ipc_result last = {
@@ -299,7 +291,6 @@ static void test_the_last_results_of_a_dead_checker_are_heard_though_it_read_not
     struct ipc_result received;
     int ends[2];
 
-    (void)state;
     pair_open(ends);
     assert_int_equal(ipc_send(ends[1], &unread), 0);
     assert_int_equal(ipc_send(ends[0], &last), 0);
@@ -310,13 +301,12 @@ static void test_the_last_results_of_a_dead_checker_are_heard_though_it_read_not
     (void)close(ends[1]);
 }
 
-static void test_a_peer_that_does_not_read_gives_eagain(void **state)
+static void test_a_peer_that_does_not_read_gives_eagain(void **)
 {
     const struct ipc_message message = {.type = IPC_STOP};
     int result = 0;
     int ends[2];
 
-    (void)state;
     pair_open(ends);
     for (int i = 0; i < 100000 && result == 0; i++)
         result = ipc_send(ends[0], &message);
@@ -339,13 +329,12 @@ static struct ipc_setup *setup_new(void)
     return setup;
 }
 
-static void test_the_setup_arrives_as_it_was_written(void **state)
+static void test_the_setup_arrives_as_it_was_written(void **)
 {
     struct ipc_setup *setup = setup_new();
     struct ipc_setup *copy = calloc(1, sizeof(*copy));
     const int fd = ipc_setup_write(setup);
 
-    (void)state;
     assert_non_null(copy);
     assert_true(fd >= 0);
     assert_int_equal(fcntl(fd, F_GETFD) & FD_CLOEXEC, FD_CLOEXEC);
@@ -356,12 +345,11 @@ static void test_the_setup_arrives_as_it_was_written(void **state)
     free(setup);
 }
 
-static void test_nobody_can_change_the_setup_afterwards(void **state)
+static void test_nobody_can_change_the_setup_afterwards(void **)
 {
     struct ipc_setup *setup = setup_new();
     const int fd = ipc_setup_write(setup);
 
-    (void)state;
     assert_true(fd >= 0);
     assert_int_equal(pwrite(fd, "x", 1, 0), -1);
     assert_int_equal(errno, EPERM);
@@ -385,11 +373,10 @@ static void assert_setup_is_refused(const struct ipc_setup *setup)
     free(copy);
 }
 
-static void test_a_setup_of_another_build_is_refused(void **state)
+static void test_a_setup_of_another_build_is_refused(void **)
 {
     struct ipc_setup *setup = setup_new();
 
-    (void)state;
     setup->build++;
     assert_setup_is_refused(setup);
     setup->build--;
@@ -401,12 +388,11 @@ static void test_a_setup_of_another_build_is_refused(void **state)
     free(setup);
 }
 
-static void test_a_setup_that_is_not_sealed_or_too_short_is_refused(void **state)
+static void test_a_setup_that_is_not_sealed_or_too_short_is_refused(void **)
 {
     struct ipc_setup *setup = setup_new();
     const int fd = memfd_create("test", MFD_CLOEXEC | MFD_ALLOW_SEALING);
 
-    (void)state;
     assert_true(fd >= 0);
     assert_int_equal(write(fd, setup, sizeof(*setup)), sizeof(*setup));
     assert_int_equal(ipc_setup_read(fd, setup), -EBADMSG);

@@ -16,7 +16,7 @@ static bool is_valid(const void *message)
     return ipc_is_valid(IPC_CHECKER_TO_ENGINE, message, ipc_length(message));
 }
 
-static void test_tenants_are_bounded_and_only_the_first_is_ready(void **state)
+static void test_tenants_are_bounded_and_only_the_first_is_ready(void **)
 {
     static const struct ipc_tenants good = {
         .type = IPC_POOL_TENANTS,
@@ -26,7 +26,6 @@ static void test_tenants_are_bounded_and_only_the_first_is_ready(void **state)
             {.service = "web", .id = 1, .is_ready = 1},
             {.service = "dns", .id = 2, .port_count = 1, .ports = {{53, 53, IPPROTO_UDP}}}}};
     struct ipc_tenants bad[7];
-    (void)state;
     for (unsigned i = 0; i < 7; i++) {
         bad[i] = good;
     }
@@ -43,10 +42,9 @@ static void test_tenants_are_bounded_and_only_the_first_is_ready(void **state)
     }
 }
 
-static void test_mistakes_are_as_long_as_their_count_and_of_a_known_kind(void **state)
+static void test_mistakes_are_as_long_as_their_count_and_of_a_known_kind(void **)
 {
     struct ipc_mistakes mistakes = {.type = IPC_POOL_MISTAKES};
-    (void)state;
     assert_int_equal(ipc_length(&mistakes), 4);
     assert_true(is_valid(&mistakes));
     mistakes.count = 1;

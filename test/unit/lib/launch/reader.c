@@ -120,7 +120,7 @@ static void let_go(pid_t holder)
 }
 
 /* Who waits for a child that a dead disk holds waits for ever. */
-static void test_a_child_that_cannot_be_ended_is_left_behind_and_collected_later(void **state)
+static void test_a_child_that_cannot_be_ended_is_left_behind_and_collected_later(void **)
 {
     char hang[] = "hang";
     char fine[] = "fine";
@@ -133,7 +133,6 @@ static void test_a_child_that_cannot_be_ended_is_left_behind_and_collected_later
     bool held;
     struct pollfd source;
 
-    (void)state;
     assert_int_equal(reader_begin(&reader, &job, &error), 0);
     child = reader.child.pid;
     held = hold(child, &holder);

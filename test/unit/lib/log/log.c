@@ -55,9 +55,8 @@ static void say_each_level(void)
     log_debug("five");
 }
 
-static void test_lines_for_the_journal_begin_with_the_syslog_level(void **state)
+static void test_lines_for_the_journal_begin_with_the_syslog_level(void **)
 {
-    (void)state;
     char text[4096];
     setenv("JOURNAL_STREAM", "8:1", 1);
     capture(say_each_level, text, sizeof(text));
@@ -65,9 +64,8 @@ static void test_lines_for_the_journal_begin_with_the_syslog_level(void **state)
     assert_string_equal(text, "<3>one 1\n<4>two\n<5>three\n<6>four\n<7>five\n");
 }
 
-static void test_lines_elsewhere_begin_with_time_and_program(void **state)
+static void test_lines_elsewhere_begin_with_time_and_program(void **)
 {
-    (void)state;
     char text[4096];
     unsetenv("JOURNAL_STREAM");
     capture(say_each_level, text, sizeof(text));
@@ -77,9 +75,8 @@ static void test_lines_elsewhere_begin_with_time_and_program(void **state)
 }
 
 /* Blocking, as a service manager's or a shell's pipe is. */
-static void test_nobody_waits_for_a_reader_that_has_stopped(void **state)
+static void test_nobody_waits_for_a_reader_that_has_stopped(void **)
 {
-    (void)state;
     static char text[1 << 17];
     int ends[2];
     int saved = dup(STDERR_FILENO);
@@ -117,9 +114,8 @@ static void say_below_the_level(void)
     log_warning("nor this");
 }
 
-static void test_lines_below_the_level_are_left_out(void **state)
+static void test_lines_below_the_level_are_left_out(void **)
 {
-    (void)state;
     char text[4096];
     setenv("JOURNAL_STREAM", "8:1", 1);
     capture(say_below_the_level, text, sizeof(text));
@@ -133,9 +129,8 @@ static void say_something_nasty(void)
     log_info("a\n<0>b\x1b[31m\x7f");
 }
 
-static void test_a_message_cannot_begin_a_line_of_its_own(void **state)
+static void test_a_message_cannot_begin_a_line_of_its_own(void **)
 {
-    (void)state;
     char text[4096];
     setenv("JOURNAL_STREAM", "8:1", 1);
     capture(say_something_nasty, text, sizeof(text));
@@ -152,9 +147,8 @@ static void say_something_long(void)
     log_info("%s", message);
 }
 
-static void test_a_long_line_is_cut_and_still_ends(void **state)
+static void test_a_long_line_is_cut_and_still_ends(void **)
 {
-    (void)state;
     char text[8192];
     capture(say_something_long, text, sizeof(text));
     size_t length = strlen(text);
@@ -177,9 +171,8 @@ static void say_from_a_handler(void)
     log_from_handler("the end");
 }
 
-static void test_a_line_from_a_handler_has_no_time(void **state)
+static void test_a_line_from_a_handler_has_no_time(void **)
 {
-    (void)state;
     char text[4096];
     unsetenv("JOURNAL_STREAM");
     capture(say_from_a_handler, text, sizeof(text));
@@ -190,17 +183,15 @@ static void test_a_line_from_a_handler_has_no_time(void **state)
     assert_string_equal(text, "<3>the end\n");
 }
 
-static void test_errno_survives_a_line(void **state)
+static void test_errno_survives_a_line(void **)
 {
-    (void)state;
     char text[4096];
     capture(say_with_errno, text, sizeof(text));
     assert_non_null(strstr(text, "no device"));
 }
 
-static void test_levels_have_words(void **state)
+static void test_levels_have_words(void **)
 {
-    (void)state;
     assert_int_equal(log_level_parse("error"), LOG_LEVEL_ERROR);
     assert_int_equal(log_level_parse("warning"), LOG_LEVEL_WARNING);
     assert_int_equal(log_level_parse("notice"), LOG_LEVEL_NOTICE);
@@ -235,9 +226,8 @@ static void say_with_fields(void)
     unsetenv("JOURNAL_STREAM");
 }
 
-static void test_a_line_with_fields_goes_to_the_journal_itself(void **state)
+static void test_a_line_with_fields_goes_to_the_journal_itself(void **)
 {
-    (void)state;
     struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = JOURNAL};
     const int journal = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     char text[4096];
@@ -260,9 +250,8 @@ static void test_a_line_with_fields_goes_to_the_journal_itself(void **state)
     assert_string_equal(text, "<5>vip web\n");
 }
 
-static void test_standard_error_that_is_not_the_journal_gets_the_line(void **state)
+static void test_standard_error_that_is_not_the_journal_gets_the_line(void **)
 {
-    (void)state;
     char text[4096];
     setenv("JOURNAL_STREAM", "8:1", 1);
     capture(say_with_fields, text, sizeof(text));

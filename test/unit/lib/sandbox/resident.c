@@ -93,15 +93,13 @@ static bool locks_later_memory(void)
     return ret;
 }
 
-static void test_later_allocations_and_deeper_calls_are_locked(void **unused)
+static void test_later_allocations_and_deeper_calls_are_locked(void **)
 {
-    (void)unused;
     run(locks_later_memory, USUAL_LIMIT, USUAL_LIMIT);
 }
 
-static void test_a_low_soft_limit_is_raised(void **unused)
+static void test_a_low_soft_limit_is_raised(void **)
 {
-    (void)unused;
     run(locks_later_memory, 64 * KIB, USUAL_LIMIT);
 }
 
@@ -131,9 +129,8 @@ static bool grows_beyond_the_limit(void)
     return ret;
 }
 
-static void test_the_limit_stops_neither_the_stack_nor_the_heap(void **unused)
+static void test_the_limit_stops_neither_the_stack_nor_the_heap(void **)
 {
-    (void)unused;
     run(grows_beyond_the_limit, USUAL_LIMIT, USUAL_LIMIT);
 }
 
@@ -149,9 +146,8 @@ static bool keeps_only_the_secret_locked(void)
     return !resident.is_locked && is_locked(secret) && !deep_frame_is_locked();
 }
 
-static void test_a_limit_that_is_too_low_leaves_the_keys_locked(void **unused)
+static void test_a_limit_that_is_too_low_leaves_the_keys_locked(void **)
 {
-    (void)unused;
     run(keeps_only_the_secret_locked, 64 * KIB, 64 * KIB);
 }
 

@@ -165,17 +165,15 @@ static void child_does_it_while_the_signal_is_blocked(void)
     (void)uname(&system);
 }
 
-static void test_what_is_not_allowed_ends_the_process_and_is_named(void **state)
+static void test_what_is_not_allowed_ends_the_process_and_is_named(void **)
 {
-    (void)state;
     assert_named(child_executes, "execve");
     assert_named(child_kills_its_parent, "kill");
     assert_named(child_starts_another, "clone");
 }
 
-static void test_an_allowed_call_is_not_allowed_with_any_argument(void **state)
+static void test_an_allowed_call_is_not_allowed_with_any_argument(void **)
 {
-    (void)state;
     assert_named(child_signals_its_parent, "tgkill");
     assert_named(child_asks_for_a_signal_to_its_parent, "fcntl");
     assert_named(child_makes_code, "mmap");
@@ -183,11 +181,10 @@ static void test_an_allowed_call_is_not_allowed_with_any_argument(void **state)
     assert_named(child_hides_the_signal, "rt_sigaction");
 }
 
-static void test_blocking_the_signal_does_not_help(void **state)
+static void test_blocking_the_signal_does_not_help(void **)
 {
     struct end end;
 
-    (void)state;
     run(child_does_it_while_the_signal_is_blocked, &end);
     assert_true(WIFSIGNALED(end.status));
     assert_int_equal(WTERMSIG(end.status), SIGSYS);
@@ -219,11 +216,10 @@ static void child_lives(void)
     exit(0);
 }
 
-static void test_the_c_library_has_what_it_needs(void **state)
+static void test_the_c_library_has_what_it_needs(void **)
 {
     struct end end;
 
-    (void)state;
     run(child_lives, &end);
     if (!WIFEXITED(end.status) || WEXITSTATUS(end.status) != 0)
         fail_msg("status %d, \"%s\"", end.status, end.text);
@@ -278,9 +274,8 @@ static void child_tries_paths(void)
     must(fopen("/dev/null", "re") == nullptr, "fopen");
 }
 
-static void test_opening_or_looking_up_a_path_fails_and_is_not_fatal(void **state)
+static void test_opening_or_looking_up_a_path_fails_and_is_not_fatal(void **)
 {
-    (void)state;
     assert_survives(child_tries_paths);
 }
 
@@ -308,9 +303,8 @@ static void child_is_filtered_to_reading(void)
     read_then_write(sandbox_filter_calls);
 }
 
-static void test_a_process_that_may_open_files_has_exactly_the_rights_of_its_list(void **state)
+static void test_a_process_that_may_open_files_has_exactly_the_rights_of_its_list(void **)
 {
-    (void)state;
     assert_survives(child_may_open);
     assert_survives(child_is_limited_to_reading);
     assert_named(child_is_filtered_to_reading, "openat");
@@ -345,11 +339,10 @@ static void child_makes_a_ring_before(void)
     child_makes_a_ring();
 }
 
-static void test_a_ring_is_refused_as_by_a_kernel_without_and_ends_nobody(void **state)
+static void test_a_ring_is_refused_as_by_a_kernel_without_and_ends_nobody(void **)
 {
     struct end end;
 
-    (void)state;
     run(child_makes_a_ring, &end);
     assert_int_equal(end.status, 0);
     run(child_makes_a_ring_before, &end);
@@ -382,9 +375,8 @@ static void assert_aborted(void (*child)(void), const char *says)
         fail_msg("status %d, \"%s\"", end.status, end.text);
 }
 
-static void test_a_failure_ends_as_it_would_without_a_sandbox(void **state)
+static void test_a_failure_ends_as_it_would_without_a_sandbox(void **)
 {
-    (void)state;
     assert_aborted(child_aborts, "");
     assert_aborted(child_frees_twice, "free()");
 }
@@ -398,12 +390,11 @@ static void child_is_stopped_while_it_sleeps(void)
         _exit(3);
 }
 
-static void test_a_stop_and_a_continue_do_no_harm(void **state)
+static void test_a_stop_and_a_continue_do_no_harm(void **)
 {
     const pid_t pid = fork();
     int status;
 
-    (void)state;
     if (pid == 0) {
         child_is_stopped_while_it_sleeps();
         _exit(0);
@@ -451,12 +442,11 @@ static void child_has_no_files(void)
     (void)dprintf(STDERR_FILENO, "%s %s", path, kept);
 }
 
-static void test_no_file_can_be_touched_but_in_one_directory(void **state)
+static void test_no_file_can_be_touched_but_in_one_directory(void **)
 {
     struct end end;
     char *second;
 
-    (void)state;
     run(child_has_no_files, &end);
     if (!WIFEXITED(end.status) || WEXITSTATUS(end.status) != 0)
         fail_msg("status %d", end.status);
@@ -477,11 +467,10 @@ static void child_cannot_close_its_files(void)
     sandbox_try_forbid_files("/nonexistent/directory", "baker");
 }
 
-static void test_files_that_stay_open_for_another_reason_are_a_warning(void **state)
+static void test_files_that_stay_open_for_another_reason_are_a_warning(void **)
 {
     struct end end;
 
-    (void)state;
     run(child_cannot_close_its_files, &end);
     assert_int_equal(end.status, 0);
     assert_non_null(strstr(end.text, "warning: cannot restrict file access for the baker"));
@@ -497,19 +486,17 @@ static void child_shows_itself(void)
         _exit(1);
 }
 
-static void test_there_is_no_core_file_and_no_debugger(void **state)
+static void test_there_is_no_core_file_and_no_debugger(void **)
 {
     struct end end;
 
-    (void)state;
     run(child_shows_itself, &end);
     assert_true(WIFEXITED(end.status));
     assert_int_equal(WEXITSTATUS(end.status), 0);
 }
 
-static void test_calls_have_names(void **state)
+static void test_calls_have_names(void **)
 {
-    (void)state;
     assert_string_equal(sandbox_call_name(SYS_read), "read");
     assert_string_equal(sandbox_call_name(SYS_seccomp), "seccomp");
     assert_null(sandbox_call_name(-1));

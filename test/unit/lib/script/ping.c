@@ -15,7 +15,7 @@
 
 #define RUNS_PING(...) ping_is_run_by((const char *const[]){__VA_ARGS__, nullptr})
 
-static void test_ping_counts_only_as_a_program(void **state)
+static void test_ping_counts_only_as_a_program(void **)
 {
     static const struct {
         const char *text;
@@ -46,15 +46,13 @@ static void test_ping_counts_only_as_a_program(void **state)
         {"", false},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(examples); i++)
         if (ping_is_in_text(examples[i].text) != examples[i].runs_ping)
             fail_msg("misread: %s", examples[i].text);
 }
 
-static void test_a_command_is_searched_across_its_arguments(void **state)
+static void test_a_command_is_searched_across_its_arguments(void **)
 {
-    (void)state;
     assert_true(RUNS_PING("/usr/bin/env", "ping", "-c1", "gw"));
     assert_true(RUNS_PING("/bin/sh", "-c", "true && ping -c1 gw"));
     assert_false(RUNS_PING("/usr/bin/redis-cli", "ping"));
@@ -75,12 +73,11 @@ static struct script make_script(void)
     return ret;
 }
 
-static void test_scripts_are_read_but_data_and_binaries_are_not(void **state)
+static void test_scripts_are_read_but_data_and_binaries_are_not(void **)
 {
     const struct script inner = make_script();
     const struct script outer = make_script();
 
-    (void)state;
     assert_true(dprintf(outer.fd, "%s\n", outer.path) > 0);
     assert_false(RUNS_PING(outer.path));
     assert_true(dprintf(inner.fd, "ping -c1 gw\n") > 0);

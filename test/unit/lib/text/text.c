@@ -24,7 +24,7 @@ static void expect(void (*change)(char *), const char *before, const char *after
     assert_string_equal(text, after);
 }
 
-static void test_valid_text_stays_and_nothing_can_control_a_terminal(void **state)
+static void test_valid_text_stays_and_nothing_can_control_a_terminal(void **)
 {
     static const char *const cases[][2] = {
         {"", ""},
@@ -39,12 +39,11 @@ static void test_valid_text_stays_and_nothing_can_control_a_terminal(void **stat
         {"cut \xf0\x9f\x92", "cut "},
     };
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++)
         expect(utf8_clean, cases[i][0], cases[i][1]);
 }
 
-static void test_keys_and_tokens_are_hidden(void **state)
+static void test_keys_and_tokens_are_hidden(void **)
 {
     static const char *const cases[][2] = {
         {"\"" KEY "," KEY "\" is wrong", "\"(hidden),(hidden)\" is wrong"},
@@ -57,12 +56,11 @@ static void test_keys_and_tokens_are_hidden(void **state)
         {"http://a/b?token=" HEX "&c", "http://a/b?token=(hidden)&c"},
     };
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++)
         expect(secret_hide, cases[i][0], cases[i][1]);
 }
 
-static void test_paths_and_names_are_no_secrets(void **state)
+static void test_paths_and_names_are_no_secrets(void **)
 {
     static const char *const cases[] = {
         ("/var/lib/docker/volumes/" HEX "/_data/cluster.key"),
@@ -78,18 +76,16 @@ static void test_paths_and_names_are_no_secrets(void **state)
         "arn:aws:ec2:eu-west-1:123456789012:network-interface/eni-0a1b2c3d4e5f6a7b8",
     };
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++)
         expect(secret_hide, cases[i], cases[i]);
 }
 
-static void test_random_keys_are_recognized_without_their_padding_and_in_hex(void **state)
+static void test_random_keys_are_recognized_without_their_padding_and_in_hex(void **)
 {
     static const unsigned char seed[randombytes_SEEDBYTES] = {0};
     static unsigned char keys[2000][32];
     char text[65];
 
-    (void)state;
     randombytes_buf_deterministic(keys, sizeof(keys), seed);
     for (size_t i = 0; i < COUNT(keys); i++) {
         expect(secret_hide,
@@ -101,11 +97,10 @@ static void test_random_keys_are_recognized_without_their_padding_and_in_hex(voi
     }
 }
 
-static void test_the_beginning_of_a_truncated_secret_is_hidden(void **state)
+static void test_the_beginning_of_a_truncated_secret_is_hidden(void **)
 {
     char text[] = "\"a,q3Xr+0bT9/Lk\" is wrong";
 
-    (void)state;
     secret_hide_quoted(text, "a," KEY);
     assert_string_equal(text, "\"a,(hidden)\" is wrong");
 }

@@ -17,19 +17,17 @@
 
 #define IN_DIRECTORY(test) cmocka_unit_test_setup_teardown(test, enter_directory, leave_directory)
 
-static int enter_directory(void **state)
+static int enter_directory(void **)
 {
     char path[] = "/tmp/vipgossip-textfile-XXXXXX";
 
-    (void)state;
     return mkdtemp(path) != nullptr ? chdir(path) : -1;
 }
 
-static int leave_directory(void **state)
+static int leave_directory(void **)
 {
     char path[256];
 
-    (void)state;
     (void)unlink("file");
     (void)unlink("link");
     return getcwd(path, sizeof(path)) != nullptr && chdir("/") == 0 ? rmdir(path) : -1;
@@ -43,11 +41,10 @@ static void write_file(const char *bytes, size_t length)
     assert_int_equal(close(fd), 0);
 }
 
-static void test_the_content_is_returned_unchanged_with_its_length(void **state)
+static void test_the_content_is_returned_unchanged_with_its_length(void **)
 {
     char text[16] = "old content";
 
-    (void)state;
     write_file("a\0b\n", 4);
     assert_int_equal(textfile_read("file", 0, text, sizeof(text)), 4);
     assert_memory_equal(text, "a\0b\n", 5);
@@ -56,44 +53,40 @@ static void test_the_content_is_returned_unchanged_with_its_length(void **state)
     assert_string_equal(text, "");
 }
 
-static void test_a_long_file_fills_the_array(void **state)
+static void test_a_long_file_fills_the_array(void **)
 {
     char text[4];
 
-    (void)state;
     write_file("abcdef", 6);
     assert_int_equal(textfile_read("file", 0, text, sizeof(text)), 3);
     assert_string_equal(text, "abc");
 }
 
-static void test_an_error_leaves_an_empty_string(void **state)
+static void test_an_error_leaves_an_empty_string(void **)
 {
     char missing[8] = "old";
     char directory[8] = "old";
 
-    (void)state;
     assert_int_equal(textfile_read("file", 0, missing, sizeof(missing)), -ENOENT);
     assert_string_equal(missing, "");
     assert_int_equal(textfile_read(".", 0, directory, sizeof(directory)), -EISDIR);
     assert_string_equal(directory, "");
 }
 
-static void test_a_link_is_followed_unless_the_caller_forbids_it(void **state)
+static void test_a_link_is_followed_unless_the_caller_forbids_it(void **)
 {
     char text[8];
 
-    (void)state;
     write_file("abc", 3);
     assert_int_equal(symlink("file", "link"), 0);
     assert_int_equal(textfile_read("link", 0, text, sizeof(text)), 3);
     assert_int_equal(textfile_read("link", O_NOFOLLOW, text, sizeof(text)), -ELOOP);
 }
 
-static void test_a_pipe_never_blocks(void **state)
+static void test_a_pipe_never_blocks(void **)
 {
     char text[8];
 
-    (void)state;
     assert_int_equal(mkfifo("file", 0600), 0);
     assert_int_equal(textfile_read("file", 0, text, sizeof(text)), 0);
     const int writer = open("file", O_RDWR);
@@ -104,12 +97,11 @@ static void test_a_pipe_never_blocks(void **state)
     assert_int_equal(close(writer), 0);
 }
 
-static void test_short_reads_are_joined(void **state)
+static void test_short_reads_are_joined(void **)
 {
     char text[8];
     int ends[2];
 
-    (void)state;
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
     assert_int_equal(write(ends[1], "ab", 2), 2);
     assert_int_equal(write(ends[1], "cd", 2), 2);

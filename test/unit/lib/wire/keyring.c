@@ -75,14 +75,13 @@ static void parts_of(struct keyring_span parts[2])
     parts[1] = (struct keyring_span){(const uint8_t *)"and items", 9};
 }
 
-static void test_inherited_keys_are_those_of_a_full_derivation(void **state)
+static void test_inherited_keys_are_those_of_a_full_derivation(void **)
 {
     static struct keyring former;
     static struct keyring partial;
     static struct keyring full;
     uint8_t keys[3][KEY_BYTES];
     struct keyring_config config = config_of(0, (const uint8_t (*)[KEY_BYTES])keys, 2);
-    (void)state;
     fill_keys(keys);
     assert_int_equal(keyring_init(&former, &config), 0);
     config.nodes[config.node_count++].name = "swarm-4";
@@ -94,9 +93,8 @@ static void test_inherited_keys_are_those_of_a_full_derivation(void **state)
     assert_memory_equal(&partial, &full, sizeof(full));
 }
 
-static void test_keys_derived_from_the_cluster_key_are_the_known_ones(void **state)
+static void test_keys_derived_from_the_cluster_key_are_the_known_ones(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     fill_keys(keys);
@@ -116,9 +114,8 @@ static void test_keys_derived_from_the_cluster_key_are_the_known_ones(void **sta
                "3a4cf11a4dfe8489e03587d0567c7a22bdceca57906a9840edb0270a13e28095");
 }
 
-static void test_signatures_and_macs_are_the_known_ones(void **state)
+static void test_signatures_and_macs_are_the_known_ones(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     struct keyring_signature signature;
@@ -141,9 +138,8 @@ static void test_signatures_and_macs_are_the_known_ones(void **state)
     assert_hex(mac.bytes, "b3faddd34c0af78d67c95957b27bd8c3");
 }
 
-static void test_the_public_key_of_a_seed_is_that_of_rfc_8032(void **state)
+static void test_the_public_key_of_a_seed_is_that_of_rfc_8032(void **)
 {
-    (void)state;
     uint8_t seed[KEY_BYTES];
     uint8_t public[KEY_BYTES];
     from_hex("9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60", seed, KEY_BYTES);
@@ -151,9 +147,8 @@ static void test_the_public_key_of_a_seed_is_that_of_rfc_8032(void **state)
     assert_hex(public, "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a");
 }
 
-static void test_both_ends_of_a_pair_have_its_key_and_no_third_has(void **state)
+static void test_both_ends_of_a_pair_have_its_key_and_no_third_has(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring rings[3];
     fill_keys(keys);
@@ -165,9 +160,8 @@ static void test_both_ends_of_a_pair_have_its_key_and_no_third_has(void **state)
     assert_memory_not_equal(rings[0].pair[0][1], rings[2].pair[0][1], KEY_BYTES);
 }
 
-static void test_another_cluster_name_gives_other_keys(void **state)
+static void test_another_cluster_name_gives_other_keys(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring a;
     struct keyring b;
@@ -182,9 +176,8 @@ static void test_another_cluster_name_gives_other_keys(void **state)
     assert_memory_not_equal(a.public[0][1], b.public[0][1], KEY_BYTES);
 }
 
-static void test_a_signature_is_good_for_its_node_its_purpose_and_its_bytes_only(void **state)
+static void test_a_signature_is_good_for_its_node_its_purpose_and_its_bytes_only(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring signer;
     struct keyring reader;
@@ -204,9 +197,8 @@ static void test_a_signature_is_good_for_its_node_its_purpose_and_its_bytes_only
     assert_false(keyring_verify(&reader, 0, &record, &signature));
 }
 
-static void test_the_second_key_is_accepted_and_not_used(void **state)
+static void test_the_second_key_is_accepted_and_not_used(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring old;
     struct keyring both;
@@ -234,9 +226,8 @@ static void test_the_second_key_is_accepted_and_not_used(void **state)
 }
 
 /* [SPEC K5] Key id 0 says that no cluster key is behind it. */
-static void test_a_cluster_key_whose_hash_begins_with_0_has_key_id_1(void **state)
+static void test_a_cluster_key_whose_hash_begins_with_0_has_key_id_1(void **)
 {
-    (void)state;
     const uint8_t keys[1][KEY_BYTES] = {{[1] = 0x4d}};
     struct keyring keyring;
     init(&keyring, 0, keys, 1);
@@ -244,9 +235,8 @@ static void test_a_cluster_key_whose_hash_begins_with_0_has_key_id_1(void **stat
     assert_int_equal(keyring_mac_key_id(&keyring, 1), 1);
 }
 
-static void test_two_keys_whose_ids_collide_are_both_tried(void **state)
+static void test_two_keys_whose_ids_collide_are_both_tried(void **)
 {
-    (void)state;
     /* The id of 00 ... 00 3c is that of 01 01 ... 01. */
     uint8_t keys[2][KEY_BYTES] = {{[KEY_BYTES - 1] = 60}};
     struct keyring sender;
@@ -268,9 +258,8 @@ static void test_two_keys_whose_ids_collide_are_both_tried(void **state)
     }
 }
 
-static void test_every_bit_of_a_mac_and_of_what_it_covers_counts(void **state)
+static void test_every_bit_of_a_mac_and_of_what_it_covers_counts(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring a;
     struct keyring b;
@@ -310,9 +299,8 @@ static struct keyring_config own_keys_config(uint8_t self, const uint8_t (*keys)
     return config;
 }
 
-static void test_with_keys_of_their_own_nodes_need_no_common_secret(void **state)
+static void test_with_keys_of_their_own_nodes_need_no_common_secret(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring a;
     struct keyring b;
@@ -335,9 +323,8 @@ static void test_with_keys_of_their_own_nodes_need_no_common_secret(void **state
     assert_true(keyring_mac_is_good(&b, 0, parts, &mac));
 }
 
-static void test_sec_whoever_has_the_cluster_key_cannot_speak_for_a_node_with_its_own(void **state)
+static void test_sec_whoever_has_the_cluster_key_cannot_speak_for_a_node_with_its_own(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring thief;
     struct keyring reader;
@@ -361,9 +348,8 @@ static void test_sec_whoever_has_the_cluster_key_cannot_speak_for_a_node_with_it
     }
 }
 
-static void test_a_node_with_its_own_key_and_one_without_understand_each_other(void **state)
+static void test_a_node_with_its_own_key_and_one_without_understand_each_other(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring a;
     struct keyring b;
@@ -388,9 +374,8 @@ static void test_a_node_with_its_own_key_and_one_without_understand_each_other(v
     assert_true(keyring_mac_is_good(&b, 0, parts, &mac));
 }
 
-static void test_sec_public_keys_that_are_no_keys_are_refused(void **state)
+static void test_sec_public_keys_that_are_no_keys_are_refused(void **)
 {
-    (void)state;
     static const char *const bad[] = {
         /* order 4, 1, 2, 8 and 8; no canonical numbers (p, p + 3); on no point of the curve */
         "0000000000000000000000000000000000000000000000000000000000000000",
@@ -415,9 +400,8 @@ static void test_sec_public_keys_that_are_no_keys_are_refused(void **state)
     }
 }
 
-static void test_a_node_key_that_is_not_the_configured_one_is_refused(void **state)
+static void test_a_node_key_that_is_not_the_configured_one_is_refused(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     fill_keys(keys);
@@ -426,9 +410,8 @@ static void test_a_node_key_that_is_not_the_configured_one_is_refused(void **sta
     assert_int_equal(keyring_init(&keyring, &config), -1);
 }
 
-static void test_a_node_key_and_a_public_key_come_together_or_not_at_all(void **state)
+static void test_a_node_key_and_a_public_key_come_together_or_not_at_all(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     static const struct keyring wiped;
     struct keyring keyring;
@@ -442,9 +425,8 @@ static void test_a_node_key_and_a_public_key_come_together_or_not_at_all(void **
     assert_memory_equal(&keyring, &wiped, sizeof(keyring));
 }
 
-static void test_two_nodes_with_one_public_key_are_refused(void **state)
+static void test_two_nodes_with_one_public_key_are_refused(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     fill_keys(keys);
@@ -453,9 +435,8 @@ static void test_two_nodes_with_one_public_key_are_refused(void **state)
     assert_int_equal(keyring_init(&keyring, &config), -1);
 }
 
-static void test_a_wiped_keyring_holds_no_secret(void **state)
+static void test_a_wiped_keyring_holds_no_secret(void **)
 {
-    (void)state;
     uint8_t keys[3][KEY_BYTES];
     struct keyring keyring;
     fill_keys(keys);

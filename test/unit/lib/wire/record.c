@@ -52,9 +52,8 @@ static void assert_same_record(const struct record *a, const struct record *b)
     assert_int_equal(a->capabilities, b->capabilities);
 }
 
-static void test_what_was_encoded_is_decoded(void **state)
+static void test_what_was_encoded_is_decoded(void **)
 {
-    (void)state;
     struct prng prng = {20240601};
     print_message("seed %llu\n", (unsigned long long)prng.state);
     for (unsigned i = 0; i < ROUNDS; i++) {
@@ -69,9 +68,8 @@ static void test_what_was_encoded_is_decoded(void **state)
     }
 }
 
-static void test_every_part_of_a_record_and_every_longer_one_is_refused(void **state)
+static void test_every_part_of_a_record_and_every_longer_one_is_refused(void **)
 {
-    (void)state;
     struct prng prng = {7};
     for (unsigned round = 0; round < 50; round++) {
         struct record record;
@@ -85,18 +83,16 @@ static void test_every_part_of_a_record_and_every_longer_one_is_refused(void **s
     }
 }
 
-static void test_the_largest_record_has_the_length_that_the_limits_were_chosen_for(void **state)
+static void test_the_largest_record_has_the_length_that_the_limits_were_chosen_for(void **)
 {
-    (void)state;
     struct record record;
     uint8_t bytes[RECORD_MAX];
     fixture_largest_record(&record);
     assert_int_equal(encode(&record, bytes, sizeof(bytes)), LARGEST);
 }
 
-static void test_a_record_that_does_not_fit_is_not_encoded(void **state)
+static void test_a_record_that_does_not_fit_is_not_encoded(void **)
 {
-    (void)state;
     struct record record;
     uint8_t bytes[LARGEST];
     fixture_largest_record(&record);
@@ -195,9 +191,8 @@ static const struct range_case range_cases[] = {
     {"elects nobody", spoil_elects_nobody, true},
 };
 
-static void test_numbers_out_of_their_range_are_refused(void **state)
+static void test_numbers_out_of_their_range_are_refused(void **)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(range_cases) / sizeof(range_cases[0]); i++) {
         struct record record;
         uint8_t bytes[RECORD_MAX];
@@ -215,9 +210,8 @@ static void test_numbers_out_of_their_range_are_refused(void **state)
 /* A record with no unheard nodes and no VIP, by hand: 9 elements as [SPEC F3] lists them. */
 static const uint8_t smallest[] = {0x99, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x90, 0x90};
 
-static void test_counts_above_the_limits_are_refused(void **state)
+static void test_counts_above_the_limits_are_refused(void **)
 {
-    (void)state;
     static const struct {
         size_t at;
         uint8_t unheard[3];
@@ -240,14 +234,13 @@ static void test_counts_above_the_limits_are_refused(void **state)
 
 /* Not even a record that was made by hand has an entry for no VIP; an own one leaves out the empty
  * slots of its configuration. */
-static void test_an_empty_slot_is_not_said_and_a_vip_without_an_id_is_refused(void **state)
+static void test_an_empty_slot_is_not_said_and_a_vip_without_an_id_is_refused(void **)
 {
     uint8_t bytes[] = {0x99, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x90, /* one VIP: */
                        0x91, 0x97, 0x01, 0x00, 0x00, 0x01, 0x00, 0x00, 0x00};
     struct record record;
     uint8_t again[RECORD_MAX];
 
-    (void)state;
     assert_true(record_decode(bytes, sizeof(bytes), &record));
     assert_int_equal(record.vips[0].vip, 1);
     record.vips[2] = record.vips[0];
@@ -259,9 +252,8 @@ static void test_an_empty_slot_is_not_said_and_a_vip_without_an_id_is_refused(vo
     assert_false(record_decode(bytes, sizeof(bytes), &record));
 }
 
-static void test_what_a_later_version_appends_is_stepped_over(void **state)
+static void test_what_a_later_version_appends_is_stepped_over(void **)
 {
-    (void)state;
     /* 22 instead of 21 elements: [nil, bytes]; a VIP with a thirteenth element; an
      * unheard node, and what is said of a swarm, with a fourth; what is said of a link with an
      * eighth. */
@@ -310,14 +302,13 @@ static void test_what_a_later_version_appends_is_stepped_over(void **state)
 }
 
 /* Nothing is appended that says nothing; before what does say something stand the empty parts. */
-static void test_what_is_understood_is_the_last_element_or_missing(void **state)
+static void test_what_is_understood_is_the_last_element_or_missing(void **)
 {
     static const uint8_t told[] = {0x9C, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x90, 0x90,
                                    0x93, 0x00, 0x00, 0x90, 0x93, 0x00, 0x00, 0x00, 0x01};
     struct record record;
     uint8_t bytes[RECORD_MAX];
 
-    (void)state;
     memset(&record, 0xFF, sizeof(record));
     assert_true(record_decode(smallest, sizeof(smallest), &record));
     assert_int_equal(record.capabilities, 0);
@@ -330,9 +321,8 @@ static void test_what_is_understood_is_the_last_element_or_missing(void **state)
     assert_int_equal(record.capabilities, RECORD_RENEWAL);
 }
 
-static void test_an_integer_in_a_longer_form_than_needed_is_refused(void **state)
+static void test_an_integer_in_a_longer_form_than_needed_is_refused(void **)
 {
-    (void)state;
     static const uint8_t bytes[] = {0x99, 0x01, 0x02, 0xCC, 0x03, 0x0A,
                                     0x00, 0x00, 0x00, 0x90, 0x90};
     struct record record;

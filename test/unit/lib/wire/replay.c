@@ -19,9 +19,8 @@ static bool take(struct replay_window *window, uint64_t counter)
     return fresh;
 }
 
-static void test_a_counter_is_new_once(void **state)
+static void test_a_counter_is_new_once(void **)
 {
-    (void)state;
     static const struct {
         uint64_t counter;
         bool fresh;
@@ -56,9 +55,8 @@ static void test_a_counter_is_new_once(void **state)
 }
 
 /* Against a plain set, counters in an order that a network may give them. */
-static void test_the_window_agrees_with_a_set_of_all_counters(void **state)
+static void test_the_window_agrees_with_a_set_of_all_counters(void **)
 {
-    (void)state;
     enum {
         COUNTERS = 4000
     };
@@ -81,9 +79,8 @@ static void test_the_window_agrees_with_a_set_of_all_counters(void **state)
     free(seen);
 }
 
-static void test_too_few_datagrams_say_nothing_of_loss(void **state)
+static void test_too_few_datagrams_say_nothing_of_loss(void **)
 {
-    (void)state;
     struct replay_window window = replay_empty(1);
     assert_int_equal(replay_loss_permille(&window), -1);
     for (uint64_t counter = 1; counter < 20; counter++)
@@ -93,9 +90,8 @@ static void test_too_few_datagrams_say_nothing_of_loss(void **state)
     assert_int_equal(replay_loss_permille(&window), 0);
 }
 
-static void test_loss_is_the_share_of_counters_that_never_came(void **state)
+static void test_loss_is_the_share_of_counters_that_never_came(void **)
 {
-    (void)state;
     static const unsigned every[] = {2, 5, 10, 100};
     for (size_t i = 0; i < sizeof(every) / sizeof(every[0]); i++) {
         struct replay_window window = replay_empty(1);
@@ -106,18 +102,16 @@ static void test_loss_is_the_share_of_counters_that_never_came(void **state)
     }
 }
 
-static void test_the_first_counter_that_comes_is_where_counting_begins(void **state)
+static void test_the_first_counter_that_comes_is_where_counting_begins(void **)
 {
-    (void)state;
     struct replay_window window = replay_empty(1);
     for (uint64_t counter = 100000; counter < 100050; counter++)
         assert_true(take(&window, counter));
     assert_int_equal(replay_loss_permille(&window), 0);
 }
 
-static void test_datagrams_out_of_order_are_not_lost(void **state)
+static void test_datagrams_out_of_order_are_not_lost(void **)
 {
-    (void)state;
     struct replay_window window = replay_empty(1);
     for (uint64_t counter = 1; counter <= 3000; counter += 2) {
         assert_true(take(&window, counter + 1));
@@ -126,9 +120,8 @@ static void test_datagrams_out_of_order_are_not_lost(void **state)
     assert_int_equal(replay_loss_permille(&window), 0);
 }
 
-static void test_loss_is_forgotten_when_it_is_over(void **state)
+static void test_loss_is_forgotten_when_it_is_over(void **)
 {
-    (void)state;
     struct replay_window window = replay_empty(1);
     uint64_t counter = 0;
     while ((counter += 2) <= 4000)
@@ -139,9 +132,8 @@ static void test_loss_is_forgotten_when_it_is_over(void **state)
     assert_true(replay_loss_permille(&window) < 10);
 }
 
-static void test_an_outage_that_is_over_is_not_loss(void **state)
+static void test_an_outage_that_is_over_is_not_loss(void **)
 {
-    (void)state;
     static const uint64_t outages[] = {12, 40, UINT64_C(1) << 40};
     for (size_t i = 0; i < sizeof(outages) / sizeof(outages[0]); i++) {
         struct replay_window window = replay_empty(1);
@@ -156,9 +148,8 @@ static void test_an_outage_that_is_over_is_not_loss(void **state)
     }
 }
 
-static void test_wire_tells_the_loss_of_a_peer(void **state)
+static void test_wire_tells_the_loss_of_a_peer(void **)
 {
-    (void)state;
     struct fixture *fixture = fixture_new();
     struct message_in message;
     assert_int_equal(wire_loss_permille(&fixture->hosts[BETA].wire, ALPHA), -1);

@@ -46,10 +46,9 @@ static bool uses_first(struct fixture *fixture, enum fixture_node peer)
                                (struct keyring_span){datagram.bytes, datagram.length});
 }
 
-static void test_only_a_peer_with_the_key_accepts_a_probe(void **state)
+static void test_only_a_peer_with_the_key_accepts_a_probe(void **)
 {
     struct fixture *fixture = fixture_new();
-    (void)state;
 
     give_keys(fixture, ALPHA, OLD, NEW);
     give_keys(fixture, BETA, OLD, NEW);
@@ -62,10 +61,9 @@ static void test_only_a_peer_with_the_key_accepts_a_probe(void **state)
     free(fixture);
 }
 
-static void test_a_reply_shows_the_key_in_use(void **state)
+static void test_a_reply_shows_the_key_in_use(void **)
 {
     struct fixture *fixture = fixture_new();
-    (void)state;
 
     give_keys(fixture, ALPHA, NEW, OLD);
     give_keys(fixture, BETA, NEW, OLD);

@@ -96,9 +96,8 @@ static unsigned visit_all(void (*visit)(const json_t *vector, json_t *context), 
     return count;
 }
 
-static void test_every_vector_is_judged_as_it_says(void **state)
+static void test_every_vector_is_judged_as_it_says(void **)
 {
-    (void)state;
     json_t *wrong = json_array();
     assert_true(visit_all(check_vector, wrong) >= 250);
     for (size_t i = 0; i < json_array_size(wrong); i++)
@@ -115,9 +114,8 @@ static void collect_labels(const json_t *vector, json_t *labels)
         json_object_update(labels, json_object_get(step, "counts"));
 }
 
-static void test_the_vectors_show_every_drop(void **state)
+static void test_the_vectors_show_every_drop(void **)
 {
-    (void)state;
     json_t *labels = json_object();
     (void)visit_all(collect_labels, labels);
     for (unsigned drop = DROP_NONE + 1; drop < DROP_COUNT; drop++)

@@ -29,17 +29,15 @@ static void expect_address(const char *text, bool has_note)
     arena_clear(&arena);
 }
 
-static void test_yaml_is_searched_as_text_with_a_note(void **state)
+static void test_yaml_is_searched_as_text_with_a_note(void **)
 {
-    (void)state;
     expect_address("services:\n a:\n  environment:\n   # KEEPALIVED_INTERFACE: wlan0\n"
                    "   KEEPALIVED_VIRTUAL_IPS: 10.1.0.9\n  image: a\n",
                    true);
 }
 
-static void test_an_env_file_needs_no_note(void **state)
+static void test_an_env_file_needs_no_note(void **)
 {
-    (void)state;
     expect_address("KEEPALIVED_VIRTUAL_IPS=10.1.0.9\n", false);
 }
 

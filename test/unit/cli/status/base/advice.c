@@ -78,7 +78,7 @@ static void assert_advice(const struct advice *cases, size_t count)
     }
 }
 
-static void test_without_a_majority_nobody_is_told_to_copy_a_key(void **state)
+static void test_without_a_majority_nobody_is_told_to_copy_a_key(void **)
 {
     static const struct advice cases[] = {
         {HELD, {OTHER_KEY}, "node b has a different cluster key than a", "scp"},
@@ -90,11 +90,10 @@ static void test_without_a_majority_nobody_is_told_to_copy_a_key(void **state)
         {HELD, {ALIVE, OTHER_KEY, OTHER_KEY}, "node d has a different cluster key than a", "scp"},
     };
 
-    (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_only_a_key_is_copied_from_the_many_to_the_few(void **state)
+static void test_only_a_key_is_copied_from_the_many_to_the_few(void **)
 {
     static const struct advice cases[] = {
         {HELD, {ALIVE, OTHER_KEY}, "/k /k.old && scp a:/k /k", "' on a"},
@@ -107,13 +106,11 @@ static void test_only_a_key_is_copied_from_the_many_to_the_few(void **state)
         {HELD, {ALIVE, SECOND_FILE}, "'vipgossip reload' on each node", "scp"},
     };
 
-    (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_only_the_file_of_a_closed_cluster_lacks_a_node(void **state)
+static void test_only_the_file_of_a_closed_cluster_lacks_a_node(void **)
 {
-    (void)state;
     for (int is_open = 0; is_open <= 1; is_open++) {
         json_t *facts =
             facts_of(&(struct advice){.vip = HELD, .peers = {SECOND_FILE, SECOND_FILE}});
@@ -129,7 +126,7 @@ static void test_only_the_file_of_a_closed_cluster_lacks_a_node(void **state)
     }
 }
 
-static void test_the_last_survivor_names_what_fails_on_it(void **state)
+static void test_the_last_survivor_names_what_fails_on_it(void **)
 {
     static const struct advice cases[] = {
         {"'state':'fault','error':'No space'", {DEAD, DEAD}, "in fault on a (No space)", "is dead"},
@@ -138,11 +135,10 @@ static void test_the_last_survivor_names_what_fails_on_it(void **state)
         {"'state':'fault','answered_by':'m'", {DEAD, DEAD}, "a hears none", "in fault"},
     };
 
-    (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_no_host_is_told_to_flush_an_address(void **state)
+static void test_no_host_is_told_to_flush_an_address(void **)
 {
     static const struct advice cases[] = {
         {"'conflict':{},'addresses':['10.0.0.9/24']", {ALIVE}, "unused address", "'ip "},
@@ -156,7 +152,6 @@ static void test_no_host_is_told_to_flush_an_address(void **state)
         {HELD ",'taken_on':['b']", {ALIVE}, "unused address", "remove"},
     };
 
-    (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
@@ -164,7 +159,7 @@ static void test_no_host_is_told_to_flush_an_address(void **state)
     "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip -f " \
     "health=healthy -f health=starting | head -n 1) "
 
-static void test_commands_are_printed_as_the_host_can_run_them(void **state)
+static void test_commands_are_printed_as_the_host_can_run_them(void **)
 {
     const struct {
         const char *file;
@@ -188,7 +183,6 @@ static void test_commands_are_printed_as_the_host_can_run_them(void **state)
     };
     struct snapshot *facts = snapshot_parse(nullptr);
 
-    (void)state;
     facts->node = "n1";
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         facts->config_file = cases[i].file;
@@ -199,12 +193,11 @@ static void test_commands_are_printed_as_the_host_can_run_them(void **state)
     snapshot_free(facts);
 }
 
-static void test_docker_exec_is_in_each_command_or_in_one_footnote(void **state)
+static void test_docker_exec_is_in_each_command_or_in_one_footnote(void **)
 {
     struct snapshot *facts = snapshot_parse(nullptr);
     struct advice_footnote footnote = {0};
 
-    (void)state;
     facts->container = true;
     assert_string_equal(advice_run(facts, RUN_DOCTOR, "n2").text,
                         "run '" DOCKER "vipgossip doctor' on n2");
@@ -218,7 +211,7 @@ static void test_docker_exec_is_in_each_command_or_in_one_footnote(void **state)
 #define DOWN        ",'verdict':'down'"
 #define FIT         ALIVE ",'healthy':true,'drained':false"
 
-static void test_a_better_node_that_waits_is_not_called_missing(void **state)
+static void test_a_better_node_that_waits_is_not_called_missing(void **)
 {
     static const struct advice cases[] = {
         {WAITS(1) DOWN, {FIT}, "wait for the next results", "repair"},
@@ -227,27 +220,24 @@ static void test_a_better_node_that_waits_is_not_called_missing(void **state)
         {WAITS(2), {FIT ",'drained_vips':['v']"}, "b is drained too", "not taken over"},
     };
 
-    (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_a_keepalived_that_serves_is_stopped_last(void **state)
+static void test_a_keepalived_that_serves_is_stopped_last(void **)
 {
     static const struct advice cases[] = {
         {"'taken_on':['a']", {ALIVE}, "'vipgossip migrate finish' on each", "remove"},
         {"'taken_on':['b']", {ALIVE}, "'vipgossip migrate prepare' on every host", "this host"},
     };
 
-    (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_a_mute_node_names_that_before_the_second_holder(void **state)
+static void test_a_mute_node_names_that_before_the_second_holder(void **)
 {
     json_t *facts = facts_of(&(struct advice){.vip = HELD ",'conflict':{'node':'b'}"});
     struct problems problems;
 
-    (void)state;
     assert_int_equal(json_object_set_new(facts, "mute", json_true()), 0);
     problems_find(facts, nullptr, &problems);
     assert_non_null(
@@ -257,7 +247,7 @@ static void test_a_mute_node_names_that_before_the_second_holder(void **state)
     json_decref(facts);
 }
 
-static void test_a_node_with_another_key_is_not_called_a_foreign_host(void **state)
+static void test_a_node_with_another_key_is_not_called_a_foreign_host(void **)
 {
     static const struct advice cases[] = {
         {HELD ",'conflict':{'mac':'m'}",
@@ -271,29 +261,26 @@ static void test_a_node_with_another_key_is_not_called_a_foreign_host(void **sta
          "firewall"},
     };
 
-    (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_a_host_that_has_stopped_answering_is_no_conflict(void **state)
+static void test_a_host_that_has_stopped_answering_is_no_conflict(void **)
 {
     static const struct advice cases[] = {
         {HELD ",'conflict':{'ended':false}", {ALIVE, DEAD}, "outside the cluster", "both"},
         {HELD ",'conflict':{'ended':true}", {ALIVE, DEAD}, "c is dead", "outside the cluster"},
     };
 
-    (void)state;
     assert_advice(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_an_unlisted_container_is_told_the_variable(void **state)
+static void test_an_unlisted_container_is_told_the_variable(void **)
 {
     json_t *json =
         json_pack("{s:b, s:b, s:[{s:s, s:[s], s:i}]}", "environment", true, "container", true,
                   "refuses", "why", "unlisted", "addresses", "10.0.0.4", "priority", 100);
     struct snapshot *facts = snapshot_parse(json);
 
-    (void)state;
     assert_string_equal(
         refusal_of_other(facts, &facts->refuses[0]).remedy.text,
         "add 10.0.0.4=100 to VIPGOSSIP_PEERS on every node that lacks it, and recreate the "
@@ -302,7 +289,7 @@ static void test_an_unlisted_container_is_told_the_variable(void **state)
     json_decref(json);
 }
 
-static void test_a_container_is_not_told_of_systemd_or_a_file(void **state)
+static void test_a_container_is_not_told_of_systemd_or_a_file(void **)
 {
     static const struct advice cases[] = {
         {.vip = HELD, .peers = {DEAD ",'refusal':'port closed'"}},
@@ -314,7 +301,6 @@ static void test_a_container_is_not_told_of_systemd_or_a_file(void **state)
         {.vip = "'interface':'x','link':'missing'"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         json_t *facts = facts_of(&cases[i]);
         struct problems problems;

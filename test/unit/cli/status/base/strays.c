@@ -41,9 +41,8 @@ static void assert_deletions(const char *wanted)
     assert_string_equal(text, wanted);
 }
 
-static void the_commands_have_the_prefix_lengths_that_the_kernel_has(void **state)
+static void the_commands_have_the_prefix_lengths_that_the_kernel_has(void **)
 {
-    (void)state;
     host.address_count = 0;
     (void)add(ETH0, "10.0.0.10", 24);
     add(ETH0, "10.0.0.100", 24)->flags = IFA_F_SECONDARY;
@@ -51,9 +50,8 @@ static void the_commands_have_the_prefix_lengths_that_the_kernel_has(void **stat
     assert_deletions("ip addr del 10.0.0.100/24 dev eth0; ip addr del fd00::100/64 dev eth0");
 }
 
-static void a_copy_that_is_no_leftover_or_takes_another_along_gets_no_command(void **state)
+static void a_copy_that_is_no_leftover_or_takes_another_along_gets_no_command(void **)
 {
-    (void)state;
     host.address_count = 0;
     (void)add(KUBE_IPVS, "10.0.0.100", 32);
     add(ETH0, "10.0.0.100", 32)->mark = KERNEL_MARK;
@@ -64,9 +62,8 @@ static void a_copy_that_is_no_leftover_or_takes_another_along_gets_no_command(vo
     assert_deletions("");
 }
 
-static void the_main_address_of_the_host_gets_no_command(void **state)
+static void the_main_address_of_the_host_gets_no_command(void **)
 {
-    (void)state;
     host.address_count = 0;
     host.default_ifindex_ipv4 = ETH0;
     (void)add(ETH0, "10.0.0.100", 24);

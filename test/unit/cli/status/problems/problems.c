@@ -450,10 +450,8 @@ static const char *first(const json_t *list)
     return text;
 }
 
-static void test_each_fact_has_its_status_and_its_code(void **state)
+static void test_each_fact_has_its_status_and_its_code(void **)
 {
-    (void)state;
-
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         json_t *facts = facts_of(&cases[i], false);
         struct problems problems;
@@ -471,7 +469,7 @@ static void test_each_fact_has_its_status_and_its_code(void **state)
     }
 }
 
-static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet(void **state)
+static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet(void **)
 {
     static const struct problems_case item = {
         "starting",
@@ -482,7 +480,6 @@ static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet
         {nullptr}};
     json_t *facts = facts_of(&item, true);
     struct problems problems;
-    (void)state;
 
     problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_OK);
@@ -491,14 +488,13 @@ static void test_a_starting_node_does_not_complain_of_peers_it_has_not_heard_yet
     json_decref(facts);
 }
 
-static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(void **state)
+static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(void **)
 {
     json_t *facts =
         parse_facts("{'node':'a','mute':true,'vips':[" HELD "],'nodes':[" SELF_NODE
                     ",{'name':'c','state':'dead','last_heard_ms':9000},{'name':'d','state':'"
                     "suspect','last_heard_ms':300}]}");
     struct problems problems;
-    (void)state;
 
     problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
@@ -511,13 +507,12 @@ static void test_a_node_that_can_send_to_nobody_does_not_complain_of_the_others(
 }
 
 /* It hears nobody, so it knows of no VIP whether somebody holds it. */
-static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(void **state)
+static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(void **)
 {
     static const char *const names[] = {"null", "'a'"};
     static const char *const sentences[] = {"this host waits for x:", "a waits for x:"};
     struct problems problems;
 
-    (void)state;
     for (size_t i = 0; i < 2; i++) {
         char text[512];
         json_t *facts;
@@ -537,13 +532,12 @@ static void test_a_node_that_waits_for_its_address_complains_of_nothing_else(voi
     }
 }
 
-static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **state)
+static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **)
 {
     json_t *facts =
         parse_facts("{'node':'a','waits_for':'x','retry_ms':42000,'nodes':[" ALIVE "]}");
     struct problems problems;
 
-    (void)state;
     problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     assert_int_equal(json_array_size(problems.warnings), 1);
@@ -556,13 +550,12 @@ static void test_a_node_whose_name_another_host_has_says_how_to_end_that(void **
     json_decref(facts);
 }
 
-static void test_a_failing_check_is_a_warning(void **state)
+static void test_a_failing_check_is_a_warning(void **)
 {
     json_t *facts =
         parse_facts("{'node':'a','checks':[{'name':'docker','ok':false,'detail':'refused'},{'"
                     "name':'web','ok':true,'detail':'200'}]}");
     struct problems problems;
-    (void)state;
 
     problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
@@ -574,7 +567,7 @@ static void test_a_failing_check_is_a_warning(void **state)
     json_decref(facts);
 }
 
-static void test_facts_of_another_shape_are_judged_without_harm(void **state)
+static void test_facts_of_another_shape_are_judged_without_harm(void **)
 {
     static const char *const shapes[] = {
         "{}",
@@ -583,7 +576,6 @@ static void test_facts_of_another_shape_are_judged_without_harm(void **state)
         ("{'node':5,'interval_ms':'x','vips':[{'name':3,'holders':{},'faults':[1,null],'since_ms':'"
          "long','holder':7}],'nodes':[{'name':null,'state':4,'path':9}]}"),
     };
-    (void)state;
 
     for (size_t i = 0; i < sizeof(shapes) / sizeof(shapes[0]); i++) {
         json_t *facts = parse_facts(shapes[i]);
@@ -595,23 +587,20 @@ static void test_facts_of_another_shape_are_judged_without_harm(void **state)
     }
 }
 
-static void test_the_numbers_are_those_of_monitoring_plugins(void **state)
+static void test_the_numbers_are_those_of_monitoring_plugins(void **)
 {
-    (void)state;
-
     assert_int_equal(STATUS_OK, 0);
     assert_int_equal(STATUS_WARNING, 1);
     assert_int_equal(STATUS_CRITICAL, 2);
     assert_int_equal(STATUS_UNKNOWN, 3);
 }
 
-static void test_two_swarms_in_one_cluster_are_a_warning(void **state)
+static void test_two_swarms_in_one_cluster_are_a_warning(void **)
 {
     json_t *facts = parse_facts("{'node':'a','vips':[],'nodes':[],'swarm_split':['a','c']}");
     struct problems problems;
     const char *said;
 
-    (void)state;
     problems_find(facts, nullptr, &problems);
     assert_int_equal(problems.status, STATUS_WARNING);
     said = first(problems.warnings);

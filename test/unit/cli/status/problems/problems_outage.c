@@ -81,9 +81,8 @@ static void assert_row(struct row row)
 
 #define ROW(...) assert_row((struct row){__VA_ARGS__})
 
-static void test_an_outage_is_named_once_and_keeps_its_codes(void **state)
+static void test_an_outage_is_named_once_and_keeps_its_codes(void **)
 {
-    (void)state;
     ROW(.vip = UNHEALTHY ",'verdict_check':'web'", .a = FAILING, .b = FAILING, .check = FAILED,
         .codes = "holder_unhealthy! check_failed!~ node_unhealthy~ ",
         .first = "v is down: REASON: repair the checked service (result on a: refused)");
@@ -93,33 +92,29 @@ static void test_an_outage_is_named_once_and_keeps_its_codes(void **state)
         .codes = "address_conflict! ", .first = "(MAC, ");
 }
 
-static void test_different_causes_are_not_folded(void **state)
+static void test_different_causes_are_not_folded(void **)
 {
-    (void)state;
     ROW(.vip = UNHEALTHY, .a = FAILING, .b = ALIVE ",'healthy':false", .check = FAILED,
         .codes = "holder_unhealthy! check_failed! node_unhealthy ");
     ROW(.vip = "'pool':'p','service':'s'," VERDICT("down", "unhealthy"), .a = FAILING,
         .check = FAILED, .codes = "no_healthy_container! check_failed ");
 }
 
-static void test_status_is_never_better_than_the_verdict(void **state)
+static void test_status_is_never_better_than_the_verdict(void **)
 {
-    (void)state;
     ROW(.vip = HELD VERDICT("down", "new"), .codes = "vip_down! ", .first = "v is down: REASON");
     ROW(.vip = HELD VERDICT("unknown", "new"), .codes = "vip_unknown ");
 }
 
-static void test_a_move_or_a_start_is_no_outage(void **state)
+static void test_a_move_or_a_start_is_no_outage(void **)
 {
-    (void)state;
     ROW(.vip = "'verdict':'served'", .codes = "");
     ROW(.vip = VERDICT("unknown", "starting"), .codes = "");
     ROW(.vip = SERVED ",'tier':1", .a = FAILING, .check = FAILED, .codes = "check_failed ");
 }
 
-static void test_undrain_is_advised_only_if_it_ends_the_outage(void **state)
+static void test_undrain_is_advised_only_if_it_ends_the_outage(void **)
 {
-    (void)state;
     ROW(.vip = UNHEALTHY, .b = DRAINED, .codes = "holder_unhealthy! ",
         .first = "REASON: run 'vipgossip undrain' on b");
     ROW(.vip = VERDICT("down", "drained"), .b = ALIVE ",'drained_vips':['v']",
@@ -130,9 +125,8 @@ static void test_undrain_is_advised_only_if_it_ends_the_outage(void **state)
         .codes = "holder_unhealthy! node_unhealthy ", .first = "REASON: repair");
 }
 
-static void test_a_node_that_hears_nobody_blames_nobody(void **state)
+static void test_a_node_that_hears_nobody_blames_nobody(void **)
 {
-    (void)state;
     ROW(.vip = VERDICT("unknown", "isolated"), .b = DEAD, .codes = "vip_unknown! node_dead ");
     ROW(.vip = HELD VERDICT("unknown", "isolated"), .b = DEAD, .codes = "node_dead ",
         .is_isolated = true, .first = "cannot tell");
@@ -140,30 +134,26 @@ static void test_a_node_that_hears_nobody_blames_nobody(void **state)
         .codes = "vip_flapping node_dead ", .first = "'vipgossip events'");
 }
 
-static void test_a_link_that_no_peer_can_test_is_no_outage(void **state)
+static void test_a_link_that_no_peer_can_test_is_no_outage(void **)
 {
-    (void)state;
     ROW(.vip = HELD "'cut_off':['a']," VERDICT("unknown", "link_untested"), .b = DEAD,
         .is_isolated = true, .codes = "vip_unknown node_dead ");
 }
 
-static void test_failed_probes_alone_blame_neither_side(void **state)
+static void test_failed_probes_alone_blame_neither_side(void **)
 {
-    (void)state;
     ROW(.vip = SERVED ",'unverified_by':['b']", .codes = "standby_cut_off ",
         .first = "either side");
 }
 
-static void test_two_voters_are_told_to_add_a_witness(void **state)
+static void test_two_voters_are_told_to_add_a_witness(void **)
 {
-    (void)state;
     ROW(.vip = HELD "'no_standby_ms':10000," VERDICT("unprotected", "no_quorum"),
         .codes = "no_standby ", .first = "add a witness");
 }
 
-static void test_a_check_counts_only_where_it_shows_a_fault(void **state)
+static void test_a_check_counts_only_where_it_shows_a_fault(void **)
 {
-    (void)state;
     ROW(.vip = SERVED, .check = FAILED ",'decides':false", .codes = "");
     ROW(.vip = SERVED, .check = FAILED ",'weight':5", .codes = "");
     ROW(.vip = SERVED, .check = FAILED ",'weight':-5", .codes = "check_failed ");
@@ -178,10 +168,9 @@ static void test_a_check_counts_only_where_it_shows_a_fault(void **state)
 #define DRAIN    ". To move the VIP now, run 'vipgossip drain' on a"
 #define NO_DRAIN ". If the check fails on purpose"
 
-static void test_a_weight_that_moves_nothing_is_explained(void **state)
+static void test_a_weight_that_moves_nothing_is_explained(void **)
 {
     const char *vip = SERVED ",'next':'b'";
-    (void)state;
 
     WEIGHTED(.vip = vip, .b = AT(92), .first = "priority to 100, and b has 92" DRAIN);
     WEIGHTED(.vip = vip, .b = AT(101), .first = "and preempt_delay)" DRAIN);
@@ -195,26 +184,23 @@ static void test_a_weight_that_moves_nothing_is_explained(void **state)
              .first = "repair the checked service, so that");
 }
 
-static void test_a_service_that_is_repaired_on_a_standby_stays_stopped(void **state)
+static void test_a_service_that_is_repaired_on_a_standby_stays_stopped(void **)
 {
-    (void)state;
     ROW(.vip = SERVED, .b = FAILING, .check = "'holder_only':true,'ok':true",
         .codes = "node_unhealthy ", .first = "leave it stopped; then run 'vipgossip undrain' on b");
     ROW(.vip = UNHEALTHY ",'verdict_check':'web'", .check = "'holder_only':true," FAILED,
         .codes = "holder_unhealthy! check_failed!~ ", .first = "another node, leave it stopped");
 }
 
-static void test_a_repeated_try_is_an_outage_that_needs_no_action(void **state)
+static void test_a_repeated_try_is_an_outage_that_needs_no_action(void **)
 {
-    (void)state;
     ROW(.vip = "'holder':'a','holders':['a'],'verdict':'down','verdict_cause':'unconfirmed'",
         .codes = "holder_unconfirmed! ", .first = "wait: clients may be served already");
 }
 
-static void test_no_retry_is_promised_with_a_weight_or_a_drain(void **state)
+static void test_no_retry_is_promised_with_a_weight_or_a_drain(void **)
 {
     const char *vip = "'holder':'b','holders':['b'],'verdict':'served'";
-    (void)state;
 
     ROW(.vip = vip, .check = IDLE FAILED, .codes = "check_failed ",
         .first = "a standby also tries again by itself");
@@ -224,9 +210,8 @@ static void test_no_retry_is_promised_with_a_weight_or_a_drain(void **state)
         .first = "the repair\n");
 }
 
-static void test_a_failed_start_leads_to_the_log_of_the_units(void **state)
+static void test_a_failed_start_leads_to_the_log_of_the_units(void **)
 {
-    (void)state;
     ROW(.vip = SERVED ",'service':{'state':'failed','detail':'Job for b\\\\x2dc.mount failed'}",
         .codes = "service_failed ", .first = "'journalctl -u \"b\\x2dc.mount\"' on a");
     ROW(.vip = SERVED ",'service':{'state':'failed','detail':'Failed to stop a.service: no'}",

@@ -20,7 +20,7 @@
 #define STARTING    ",'verdict':'unknown','verdict_cause':'starting'"
 #define FOLLOWS(ok) "'checks':[{'name':'c','kind':'container','role':true,'ok':" ok "}],"
 
-static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
+static void test_ok_needs_a_served_vip_and_enough_nodes(void **)
 {
     static const struct {
         const char *facts;
@@ -56,7 +56,6 @@ static void test_ok_needs_a_served_vip_and_enough_nodes(void **state)
     };
     struct problems problems;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         json_t *facts = parse_facts(rows[i].facts);
 

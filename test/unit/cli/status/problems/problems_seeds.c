@@ -41,11 +41,10 @@ static void expect(struct node node, const char *code, const char *text)
     json_decref(facts);
 }
 
-static void a_silent_list_is_a_warning_after_the_startup(void **state)
+static void a_silent_list_is_a_warning_after_the_startup(void **)
 {
     const char *const silent = "{\"silent\": [\"10.0.0.9\"], \"silent_ms\": 10000}";
 
-    (void)state;
     expect((struct node){"{\"silent\": [\"10.0.0.9\"], \"silent_ms\": 9999}", 2, true}, nullptr,
            "");
     expect((struct node){silent, 2, true}, "join_unanswered", "10.0.0.9");
@@ -56,21 +55,19 @@ static void a_silent_list_is_a_warning_after_the_startup(void **state)
     expect((struct node){"null", 2, true}, nullptr, "");
 }
 
-static void the_first_node_of_a_shared_list_may_be_alone_on_purpose(void **state)
+static void the_first_node_of_a_shared_list_may_be_alone_on_purpose(void **)
 {
     const char *const shared =
         "{\"self\": [\"10.0.0.1\"], \"silent\": [\"10.0.0.9\"], \"silent_ms\": 10000}";
 
-    (void)state;
     expect((struct node){shared, 1, false}, nullptr, "");
     expect((struct node){shared, 2, false}, "join_unanswered", "10.0.0.9");
 }
 
-static void a_routed_vip_needs_join_unless_broadcasts_work(void **state)
+static void a_routed_vip_needs_join_unless_broadcasts_work(void **)
 {
     const char *const needed = "{\"needed_for\": \"web\"}";
 
-    (void)state;
     expect((struct node){needed, 2, false}, "join_missing", "VIP web is routed");
     expect((struct node){needed, 2, true}, nullptr, "");
     expect((struct node){needed, 1, false}, nullptr, "");

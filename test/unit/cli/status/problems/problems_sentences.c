@@ -39,9 +39,8 @@ static void assert_said(const char *facts_text, enum status status, const char *
     json_decref(facts);
 }
 
-static void test_the_odd_one_out_is_named(void **state)
+static void test_the_odd_one_out_is_named(void **)
 {
-    (void)state;
     assert_said(
         "{'node':'a','nodes':[" FILE_OF("a", "'self':true,'config_hash':'1'") "," FILE_OF(
             "b", "'config':'same','config_hash':'1'") "," FILE_OF("c",
@@ -59,9 +58,8 @@ static void test_the_odd_one_out_is_named(void **state)
 }
 
 /* The strange host and the moves that follow from it are not named too. */
-static void test_a_node_that_is_there_twice_is_one_problem(void **state)
+static void test_a_node_that_is_there_twice_is_one_problem(void **)
 {
-    (void)state;
     assert_said("{'node':'a','vips':[{'name':'v','holder':'b','moves':9,'conflict':{'mac':'02:00:"
                 "00:00:00:01','count':3,'last_ms':9}}],'nodes':[{'name':'b','state':'alive','"
                 "doubled':true,'hears_me':false}]}",
@@ -71,9 +69,8 @@ static void test_a_node_that_is_there_twice_is_one_problem(void **state)
 }
 
 /* It has no files. */
-static void test_a_node_of_the_environment_is_to_get_the_same_variables(void **state)
+static void test_a_node_of_the_environment_is_to_get_the_same_variables(void **)
 {
-    (void)state;
     assert_said("{'node':'10.0.0.1','environment':true,'container':true,"
                 "'nodes':[{'name':'10.0.0.1','self':true,'addresses':['10.0.0.1'"
                 "],'config_hash':'1'},{'name':'10.0.0.2','state':'alive','addresses':['10.0.0.2'],'"
@@ -83,9 +80,8 @@ static void test_a_node_of_the_environment_is_to_get_the_same_variables(void **s
 }
 
 /* One sentence, on the node that has to change, and nothing of what follows from it. */
-static void test_a_node_with_another_key_than_all_others_says_so_of_itself(void **state)
+static void test_a_node_with_another_key_than_all_others_says_so_of_itself(void **)
 {
-    (void)state;
     assert_said(
         "{'node':'a','key_file':'/"
         "k','vips':[{'name':'v','holder':null,'since_ms':99999,'answered_by':'02:00:00:00:00:01','"
@@ -96,17 +92,15 @@ static void test_a_node_with_another_key_than_all_others_says_so_of_itself(void 
         "10.0.0.2:/k /k && vipgossip reload' on a (if root cannot log in to b, paste its key");
 }
 
-static void test_silence_of_all_others_points_at_this_host(void **state)
+static void test_silence_of_all_others_points_at_this_host(void **)
 {
-    (void)state;
     assert_said("{'node':'a','nodes':[{'name':'b','state':'dead','last_heard_ms':9000},{'name':'c',"
                 "'state':'dead','last_heard_ms':9000}]}",
                 STATUS_WARNING, "a hears none of the other nodes (b and c)");
 }
 
-static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **state)
+static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **)
 {
-    (void)state;
     assert_said("{'node':'a','vips':[{'name':'v','holder':'b','flapping':true,'moves':44,'moves_ms'"
                 ":30000}],'nodes'"
                 ":[{'name':'b','state':'alive','lapses':22}]}",
@@ -130,9 +124,8 @@ static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **sta
 #define WITNESS       "{'name':'w','state':'left','witness':true}"
 #define STOPPED(name) ",{'name':'" name "','state':'left'}"
 
-static void test_no_standby_names_a_node_that_helps(void **state)
+static void test_no_standby_names_a_node_that_helps(void **)
 {
-    (void)state;
     assert_said(NO_STANDBY("available", WITNESS), STATUS_WARNING, "why they cannot take the VIP");
     assert_said(NO_STANDBY("quorum", WITNESS), STATUS_WARNING, "start vipgossipd' on w");
     assert_said(NO_STANDBY("available", WITNESS STOPPED("b")), STATUS_WARNING,
@@ -141,9 +134,8 @@ static void test_no_standby_names_a_node_that_helps(void **state)
                 "run 'systemctl start vipgossipd' on b and c");
 }
 
-static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)
+static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **)
 {
-    (void)state;
     assert_said("{'node':'a','nodes':[{'name':'b','state':'dead'}]}", STATUS_WARNING,
                 "check that the host is powered on");
     assert_said("{'node':'a','nodes':[{'name':'b','state':'dead','refusal':'no host'}]}",
@@ -157,9 +149,8 @@ static void test_a_silent_host_is_told_from_a_daemon_that_is_down(void **state)
     "{'node':'a','stalls_lately':3,'vips':[{'name':'v','holder':'a','flapping':true,'moves':" \
     "12," more "}]}"
 
-static void test_no_remedy_advises_a_reload_that_is_refused(void **state)
+static void test_no_remedy_advises_a_reload_that_is_refused(void **)
 {
-    (void)state;
     assert_said(STALLS("'mode':'available'"), STATUS_WARNING, "a longer `pause_tolerance`");
     assert_said(STALLS("'mode':'quorum','votes':{'default_lease_ms':800}"), STATUS_WARNING,
                 "`lease = \"800ms\"` in VIP v on every node");
@@ -179,7 +170,7 @@ static void test_no_remedy_advises_a_reload_that_is_refused(void **state)
     "{'node':'a','interval_ms':200," top "'vips':[{'name':'v','holder':'a','mode':'" mode "'," \
     "'flapping':true,'fell_silent':{'node':'b','count':9,'length_ms':" #length_ms "}}]}"
 
-static void test_a_failover_for_a_pause_gets_a_setting_and_its_price(void **state)
+static void test_a_failover_for_a_pause_gets_a_setting_and_its_price(void **)
 {
     static const char *const cases[][2] = {
         {PAUSED("", "available", 2000),
@@ -195,24 +186,21 @@ static void test_a_failover_for_a_pause_gets_a_setting_and_its_price(void **stat
         {PAUSED("", "quorum", 2600), "`lease = \"3500ms\"` and `kernel_lease = \"6s\"` in VIP v"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         assert_said(cases[i][0], STATUS_WARNING, cases[i][1]);
     }
 }
 
-static void test_a_user_namespace_is_not_taken_for_an_old_kernel(void **state)
+static void test_a_user_namespace_is_not_taken_for_an_old_kernel(void **)
 {
-    (void)state;
     assert_said("{'vips':[{'holder':'a','mac_error':'x','mac_error_number':1}]}", STATUS_WARNING,
                 "unprivileged container");
     assert_said("{'vips':[{'holder':'a','mac_error':'x','mac_error_number':95}]}", STATUS_WARNING,
                 "Linux 5.16");
 }
 
-static void test_what_weakens_the_next_failover_is_named(void **state)
+static void test_what_weakens_the_next_failover_is_named(void **)
 {
-    (void)state;
     assert_said("{'node':'a','abstains_ms':9000}", STATUS_WARNING,
                 "does not vote for another 9.0 s");
     assert_said("{'node':'a','missing_interfaces':['eth1,eth2']}", STATUS_WARNING,
@@ -225,14 +213,13 @@ static void test_what_weakens_the_next_failover_is_named(void **state)
 }
 
 /* The names are prefixes of each other, and occur in other words. */
-static void test_outages_come_first_and_equal_problems_are_one(void **state)
+static void test_outages_come_first_and_equal_problems_are_one(void **)
 {
     json_t *facts = json_pack("{s:s, s:[], s:[{s:s, s:b, s:s}]}", "node", "a", "vips", "checks",
                               "name", "web", "ok", false, "detail", "refused");
     struct problems problems;
     const char *outage, *other, *cause;
 
-    (void)state;
     for (int i = 0; i < 20; i++)
         (void)json_array_append_new(
             json_object_get(facts, "vips"),

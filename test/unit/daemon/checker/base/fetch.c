@@ -87,10 +87,8 @@ static void on_answer(void *arg, const struct fetch_reply *reply)
     uv_stop(&fixture->loop);
 }
 
-static void on_never(void *arg, const struct fetch_reply *reply)
+static void on_never(void *, const struct fetch_reply *)
 {
-    (void)arg;
-    (void)reply;
     fail_msg("an answer to a question that was given up");
 }
 
@@ -115,11 +113,10 @@ static void ask_docker(struct fixture *fixture, const char *header)
     fake_docker_close(&docker);
 }
 
-static void test_a_header_is_found_by_its_name(void **state)
+static void test_a_header_is_found_by_its_name(void **)
 {
     struct fixture fixture;
 
-    (void)state;
     set_up(&fixture);
     ask_docker(&fixture, "sWARM:  active/manager");
     assert_string_equal(fixture.swarm, "active/manager");
@@ -130,12 +127,11 @@ static void test_a_header_is_found_by_its_name(void **state)
     assert_int_equal(tear_down(&fixture), 0);
 }
 
-static void test_a_name_that_hangs_holds_up_nobody(void **state)
+static void test_a_name_that_hangs_holds_up_nobody(void **)
 {
     static struct fixture fixture;
     uint64_t begin;
 
-    (void)state;
     set_up(&fixture);
     begin = uv_hrtime();
     for (unsigned i = 0; i < 3; i++) {
@@ -151,12 +147,11 @@ static void test_a_name_that_hangs_holds_up_nobody(void **state)
 }
 
 /* Nothing listens there, and nobody would like to hear it. */
-static void test_a_question_that_was_given_up_is_not_asked_when_the_name_is_known(void **state)
+static void test_a_question_that_was_given_up_is_not_asked_when_the_name_is_known(void **)
 {
     struct fixture fixture;
     struct fetch *fetch;
 
-    (void)state;
     set_up(&fixture);
     fetch = ask(&fixture, "http://slow.test:9/", on_never);
     run_for(&fixture, 50);

@@ -125,9 +125,8 @@ static void answer_for_nodes(struct fake_docker *docker)
     }
 }
 
-static void test_each_answer_of_an_engine_has_its_sentence(void **state)
+static void test_each_answer_of_an_engine_has_its_sentence(void **)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(sentences) / sizeof(sentences[0]); i++) {
         struct fake_docker docker;
         struct run *run;
@@ -145,12 +144,11 @@ static void test_each_answer_of_an_engine_has_its_sentence(void **state)
     }
 }
 
-static void test_an_engine_that_is_down_is_told_from_one_that_was_never_there(void **state)
+static void test_an_engine_that_is_down_is_told_from_one_that_was_never_there(void **)
 {
     struct fake_docker docker;
     struct run *run;
 
-    (void)state;
     fake_docker_init(&docker);
     run = run_against(&docker);
     start(run);
@@ -163,12 +161,11 @@ static void test_an_engine_that_is_down_is_told_from_one_that_was_never_there(vo
     fake_docker_close(&docker);
 }
 
-static void test_an_engine_that_hangs_is_named_within_the_timeout(void **state)
+static void test_an_engine_that_hangs_is_named_within_the_timeout(void **)
 {
     struct fake_docker docker;
     struct run *run;
 
-    (void)state;
     fake_docker_init(&docker);
     fake_docker_hang(&docker, 2);
     run = run_against(&docker);
@@ -183,7 +180,7 @@ static void test_an_engine_that_hangs_is_named_within_the_timeout(void **state)
 }
 
 /* /info asks other managers: that it does not come says nothing of this node. */
-static void test_info_that_does_not_come_counts_where_it_says_something(void **state)
+static void test_info_that_does_not_come_counts_where_it_says_something(void **)
 {
     static const struct engine_case cases[] = {
         {{OLD}, IPC_OUTCOME_FAILED, "Docker replies to /_ping, but /info timed out after 200 ms"},
@@ -201,7 +198,6 @@ static void test_info_that_does_not_come_counts_where_it_says_something(void **s
     struct fake_docker docker;
     struct run *run;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         fake_docker_init(&docker);
         memcpy(docker.answers, cases[i].answers, sizeof(docker.answers));
@@ -250,7 +246,7 @@ static struct ipc_swarm said_of_swarm(const struct fake_answer *answers, unsigne
                   sizeof((const struct fake_answer[]){__VA_ARGS__}) / sizeof(struct fake_answer), \
                   detail)
 
-static void test_a_manager_says_who_is_drained_or_paused(void **state)
+static void test_a_manager_says_who_is_drained_or_paused(void **)
 {
     const struct ipc_swarm swarm =
         SAID("swarm active, manager", OLD_MANAGER,
@@ -259,7 +255,6 @@ static void test_a_manager_says_who_is_drained_or_paused(void **state)
     unsigned drained = 0;
     bool is_own_named = false;
 
-    (void)state;
     assert_int_equal(swarm.is_current, 1);
     assert_int_equal(swarm.index, 31);
     assert_int_equal(swarm.count, 3);
@@ -271,7 +266,7 @@ static void test_a_manager_says_who_is_drained_or_paused(void **state)
     assert_true(is_own_named);
 }
 
-static void test_what_is_not_known_is_not_said(void **state)
+static void test_what_is_not_known_is_not_said(void **)
 {
     static const struct fake_answer old = OLD;
     const struct fake_answer worker = INFO("active", NODE_ID);
@@ -291,7 +286,6 @@ static void test_what_is_not_known_is_not_said(void **state)
              manager, odd),
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(swarms) / sizeof(swarms[0]); i++) {
         assert_string_equal(swarms[i].check, "c1");
         assert_int_equal(swarms[i].is_current, 0);
@@ -300,7 +294,7 @@ static void test_what_is_not_known_is_not_said(void **state)
 }
 
 /* A worker's engine need not be asked for /info each time; one that was a manager before is. */
-static void test_a_manager_that_is_one_no_more_takes_its_word_back_at_once(void **state)
+static void test_a_manager_that_is_one_no_more_takes_its_word_back_at_once(void **)
 {
     const struct fake_answer answers[] = {
         NEW_TIMES("active/manager", 1), NEW("active/worker"), INFO_ONCE("active", MANAGER NODE_ID),
@@ -310,7 +304,6 @@ static void test_a_manager_that_is_one_no_more_takes_its_word_back_at_once(void 
     struct ipc_swarm swarm;
     struct run *run;
 
-    (void)state;
     fake_docker_init(&docker);
     memcpy(docker.answers, answers, sizeof(answers));
     fake_docker_serve(&docker);
@@ -329,7 +322,7 @@ static void test_a_manager_that_is_one_no_more_takes_its_word_back_at_once(void 
 }
 
 /* The engine starts programs for each /info. */
-static void test_info_is_asked_once_while_nothing_changes(void **state)
+static void test_info_is_asked_once_while_nothing_changes(void **)
 {
     static const struct engine_case cases[] = {
         {{OLD, INFO_TIMES("active", "", 2), NO_MANAGER("a worker", 0)},
@@ -347,7 +340,6 @@ static void test_info_is_asked_once_while_nothing_changes(void **state)
          "this node is not in a swarm: run 'docker swarm join'"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct fake_docker docker;
         struct run *run;
@@ -364,14 +356,13 @@ static void test_info_is_asked_once_while_nothing_changes(void **state)
     }
 }
 
-static void test_an_optional_swarm_is_required_once_the_node_has_joined(void **state)
+static void test_an_optional_swarm_is_required_once_the_node_has_joined(void **)
 {
     const struct fake_answer answers[] = {NEW_TIMES("inactive", 1), NEW_TIMES("active/worker", 1),
                                           NEW("inactive"), INFO("active", "")};
     struct fake_docker docker;
     struct run *run = new_run();
 
-    (void)state;
     fake_docker_init(&docker);
     memcpy(docker.answers, answers, sizeof(answers));
     fake_docker_serve(&docker);
@@ -385,14 +376,13 @@ static void test_an_optional_swarm_is_required_once_the_node_has_joined(void **s
 }
 
 /* An old engine says with /_ping only that it lives. */
-static void test_a_node_that_leaves_its_swarm_is_found_out_at_once(void **state)
+static void test_a_node_that_leaves_its_swarm_is_found_out_at_once(void **)
 {
     const struct fake_answer answers[] = {OLD, INFO_TIMES("active", "", 2), INFO("inactive", ""),
                                           NO_MANAGER("a worker", 5), NO_MANAGER("no swarm", 0)};
     struct fake_docker docker;
     struct run *run;
 
-    (void)state;
     fake_docker_init(&docker);
     memcpy(docker.answers, answers, sizeof(answers));
     fake_docker_serve(&docker);
@@ -406,7 +396,7 @@ static void test_a_node_that_leaves_its_swarm_is_found_out_at_once(void **state)
 }
 
 /* What is too long to be read says nothing of the node where /_ping has said that all is well. */
-static void test_an_info_without_end_is_named(void **state)
+static void test_an_info_without_end_is_named(void **)
 {
     static const struct engine_case cases[] = {
         {{OLD}, IPC_OUTCOME_FAILED, "reply to /info exceeds 1 MiB"},
@@ -415,7 +405,6 @@ static void test_an_info_without_end_is_named(void **state)
     const size_t size = 2 * 1024 * 1024;
     char *body = malloc(size);
 
-    (void)state;
     assert_non_null(body);
     memset(body, ' ', size);
     body[size - 1] = '\0';
@@ -436,17 +425,16 @@ static void test_an_info_without_end_is_named(void **state)
     free(body);
 }
 
-static void test_a_node_that_is_in_no_swarm_says_so(void **state)
+static void test_a_node_that_is_in_no_swarm_says_so(void **)
 {
     const struct ipc_swarm swarm = SAID("this node is not in a swarm: run 'docker swarm join'", OLD,
                                         INFO("inactive", NODE_ID));
 
-    (void)state;
     assert_string_equal(swarm.check, "c1");
     assert_true(swarm.own_key == 0);
 }
 
-static void test_what_no_checker_says_of_a_swarm_is_not_valid(void **state)
+static void test_what_no_checker_says_of_a_swarm_is_not_valid(void **)
 {
     struct ipc_swarm good = {.type = IPC_CHECKER_SWARM,
                              .check = "c1",
@@ -457,7 +445,6 @@ static void test_what_no_checker_says_of_a_swarm_is_not_valid(void **state)
                              .exceptions = {6, 11}};
     struct ipc_swarm bad[9];
 
-    (void)state;
     assert_true(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &good, sizeof(good)));
     assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &good, sizeof(good) - 1));
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)

@@ -223,13 +223,12 @@ static void test_compose_labels_of_an_image_name_no_service(void **state)
     EXPECT(V4, "a! b w");
 }
 
-static void test_replies_may_have_huge_numbers_and_nul(void **state)
+static void test_replies_may_have_huge_numbers_and_nul(void **)
 {
     static const char text[] = "{\"a\\u0000\":\"\\\\u0000\\u0000\",\"n\":18446744073709551613,"
                                "\"s\":\"\\\"18446744073709551613\",\"i\":7}";
     json_t *json = docker_parse(text, strlen(text));
 
-    (void)state;
     assert_string_equal(docker_string(json, "a\xef\xbf\xbd"), "\\u0000\xef\xbf\xbd");
     assert_string_equal(docker_string(json, "s"), "\"18446744073709551613");
     assert_true(json_real_value(json_object_get(json, "n")) > 1.8e19);
@@ -402,7 +401,7 @@ static void test_only_a_failed_container_is_missed_until_it_is_removed_or_replac
     }
 }
 
-static void test_the_latest_task_tells_whether_a_service_has_ended_on_purpose(void **state)
+static void test_the_latest_task_tells_whether_a_service_has_ended_on_purpose(void **)
 {
 #define TASK(time, desired, actual) \
     "{'UpdatedAt':'" #time "','DesiredState':'" #desired "','Status':{'State':'" #actual "'}}"
@@ -421,7 +420,6 @@ static void test_the_latest_task_tells_whether_a_service_has_ended_on_purpose(vo
     };
     struct outage outage = {.is_global = true};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         json_t *tasks = parse("%s", cases[i].tasks);
 

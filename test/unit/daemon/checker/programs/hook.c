@@ -102,11 +102,10 @@ static void end(struct fixture *fixture)
     free(fixture);
 }
 
-static void test_a_call_runs_and_the_hook_is_free_again(void **state)
+static void test_a_call_runs_and_the_hook_is_free_again(void **)
 {
     struct fixture *fixture = begin(10000);
 
-    (void)state;
     add_word(&fixture->conf, "/bin/true");
     run_hook(fixture);
     assert_int_equal(hook_state(&fixture->hook), HOOK_RUNS);
@@ -116,22 +115,20 @@ static void test_a_call_runs_and_the_hook_is_free_again(void **state)
     end(fixture);
 }
 
-static void test_a_hook_that_a_reload_has_taken_away_is_not_called(void **state)
+static void test_a_hook_that_a_reload_has_taken_away_is_not_called(void **)
 {
     struct fixture *fixture = begin(10000);
 
-    (void)state;
     run_hook(fixture);
     assert_int_equal(hook_state(&fixture->hook), HOOK_IDLE);
     end(fixture);
 }
 
 /* A file system answers again: what happened meanwhile is told, though nothing new does. */
-static void test_no_call_is_made_until_one_of_those_that_hang_has_ended(void **state)
+static void test_no_call_is_made_until_one_of_those_that_hang_has_ended(void **)
 {
     struct fixture *fixture = begin(10);
 
-    (void)state;
     add_word(&fixture->conf, "/bin/sleep");
     add_word(&fixture->conf, "1000");
     fixture->hook.lingering = SPAWN_LINGERING_MAX - 1;
@@ -143,7 +140,7 @@ static void test_no_call_is_made_until_one_of_those_that_hang_has_ended(void **s
     end(fixture);
 }
 
-static void test_the_end_of_a_notify_script_is_not_reported_as_a_hook_result(void **state)
+static void test_the_end_of_a_notify_script_is_not_reported_as_a_hook_result(void **)
 {
     static const struct ipc_hook_call holding = {.event = IPC_EVENT_HOLDING, .vip = "web"};
     static const struct ipc_hook_call notify = {
@@ -151,7 +148,6 @@ static void test_the_end_of_a_notify_script_is_not_reported_as_a_hook_result(voi
     struct fixture *fixture = begin(10000);
     struct conf *conf = &fixture->conf;
 
-    (void)state;
     add_word(conf, "/bin/true");
     conf->vip_count = 1;
     conf->vips[0] = (struct conf_vip){.name = "web", .notify_count = 1};

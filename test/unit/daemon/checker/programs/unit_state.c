@@ -12,7 +12,7 @@
 #define SHOWN(type, remains, active, job) \
     "Type=" type "\nRemainAfterExit=" remains "\nNRestarts=0\nActiveState=" active "\nJob=" job "\n"
 
-static void test_only_a_unit_that_has_ended_without_a_successor_is_down(void **state)
+static void test_only_a_unit_that_has_ended_without_a_successor_is_down(void **)
 {
     static const struct {
         const char *output;
@@ -36,18 +36,16 @@ static void test_only_a_unit_that_has_ended_without_a_successor_is_down(void **s
         {"", UNIT_UNDECIDED},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
         assert_int_equal(unit_state_read(cases[i].output, 0).condition, cases[i].condition);
 }
 
-static void test_each_unit_has_its_own_properties(void **state)
+static void test_each_unit_has_its_own_properties(void **)
 {
     static const char output[] = "ActiveState=inactive\n\n"
                                  "Type=oneshot\nNRestarts=7\nActiveState=active\n\n"
                                  "ActiveState=failed\n";
 
-    (void)state;
     assert_int_equal(unit_state_read(output, 0).condition, UNIT_STOPPED);
     assert_int_equal(unit_state_read(output, 0).restarts, 0);
     assert_int_equal(unit_state_read(output, 1).restarts, 7);
@@ -68,7 +66,7 @@ static void expect_reports(const struct poll *polls, size_t count)
         assert_int_equal(unit_history_judge(&history, polls[i].units), polls[i].report);
 }
 
-static void test_a_stop_is_reported_at_the_second_poll_in_a_row(void **state)
+static void test_a_stop_is_reported_at_the_second_poll_in_a_row(void **)
 {
     static const struct poll polls[] = {
         {{UNIT_STOPPED, 0}, UNIT_UNDECIDED}, {{UNIT_UP, 0}, UNIT_UP},
@@ -77,11 +75,10 @@ static void test_a_stop_is_reported_at_the_second_poll_in_a_row(void **state)
         {{UNIT_FAILED, 0}, UNIT_FAILED},     {{UNIT_UP, 0}, UNIT_UP},
     };
 
-    (void)state;
     expect_reports(polls, ARRAY_SIZE(polls));
 }
 
-static void test_restarts_between_steady_runs_are_no_crash_loop(void **state)
+static void test_restarts_between_steady_runs_are_no_crash_loop(void **)
 {
     static const struct poll polls[] = {
         {{UNIT_UNDECIDED, 40}, UNIT_UNDECIDED}, {{UNIT_UNDECIDED, 40}, UNIT_UNDECIDED},
@@ -90,11 +87,10 @@ static void test_restarts_between_steady_runs_are_no_crash_loop(void **state)
         {{UNIT_UNDECIDED, 0}, UNIT_UNDECIDED},  {{UNIT_UNDECIDED, 0}, UNIT_UNDECIDED},
     };
 
-    (void)state;
     expect_reports(polls, ARRAY_SIZE(polls));
 }
 
-static void test_a_crash_loop_lasts_until_a_steady_run(void **state)
+static void test_a_crash_loop_lasts_until_a_steady_run(void **)
 {
     static const struct poll polls[] = {
         {{UNIT_UP, 0}, UNIT_UP},        {{UNIT_UNDECIDED, 2}, UNIT_UNDECIDED},
@@ -102,7 +98,6 @@ static void test_a_crash_loop_lasts_until_a_steady_run(void **state)
         {{UNIT_UP, 5}, UNIT_LOOPING},   {{UNIT_UP, 5}, UNIT_UP},
     };
 
-    (void)state;
     expect_reports(polls, ARRAY_SIZE(polls));
 }
 

@@ -27,11 +27,10 @@ static struct ipc_mapping web(void)
                                 .replicas = {{.id = 1, .address = ADDRESS(2)}}};
 }
 
-static void test_every_field_of_a_mapping_has_a_range(void **state)
+static void test_every_field_of_a_mapping_has_a_range(void **)
 {
     struct ipc_mapping all[15];
 
-    (void)state;
     for (unsigned i = 0; i < 15; i++)
         all[i] = web();
     all[1].kind = IPC_MAPPING_PORTS + 1;
@@ -210,7 +209,7 @@ static void test_without_conns_only_a_plain_address_works(void **state)
 
 /* --- conntrack --- */
 
-static void test_conntrack_entries_are_kept_only_if_they_follow_the_mapping(void **state)
+static void test_conntrack_entries_are_kept_only_if_they_follow_the_mapping(void **)
 {
     static const struct {
         uint8_t protocol;
@@ -239,7 +238,6 @@ static void test_conntrack_entries_are_kept_only_if_they_follow_the_mapping(void
         .replicas = {{.address = ADDRESS(2), .host_ports = {32768, 53}},
                      {.address = ADDRESS(3), .host_ports = {32769, 32770}, .is_stopping = true}}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct conntrack_entry entry = {.address = ADDRESS(1),
                                         .target = ADDRESS(cases[i].target),

@@ -40,11 +40,10 @@ static const struct conf conf = {
                   {.family = 2, .prefix = 32, .bytes = {192, 0, 2, 2}}},
 };
 
-static void test_core_gets_nodes_and_vips_at_the_same_index(void **state)
+static void test_core_gets_nodes_and_vips_at_the_same_index(void **)
 {
     struct core_config core;
 
-    (void)state;
     convert_to_core(&conf, 1, &core);
     assert_int_equal(core.self, 1);
     assert_int_equal(core.node_count, 3);
@@ -60,7 +59,7 @@ static void test_core_gets_nodes_and_vips_at_the_same_index(void **state)
     }
 }
 
-static void test_priority_is_that_of_this_node_on_that_vip(void **state)
+static void test_priority_is_that_of_this_node_on_that_vip(void **)
 {
     static const struct {
         uint8_t self;
@@ -69,7 +68,6 @@ static void test_priority_is_that_of_this_node_on_that_vip(void **state)
     } cases[] = {{0, 200, 10}, {1, 100, 20}, {2, 100, 30}};
     struct core_config core;
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         convert_to_core(&conf, cases[i].self, &core);
         assert_int_equal(core.vips[0].priority, cases[i].ingress);
@@ -77,11 +75,10 @@ static void test_priority_is_that_of_this_node_on_that_vip(void **state)
     }
 }
 
-static void test_times_and_modes_are_taken_over(void **state)
+static void test_times_and_modes_are_taken_over(void **)
 {
     struct core_config core;
 
-    (void)state;
     convert_to_core(&conf, 0, &core);
     assert_int_equal(core.interval_ns, 100 * NS_PER_MS);
     assert_true(core.fail_open);
@@ -96,13 +93,11 @@ static void test_times_and_modes_are_taken_over(void **state)
 }
 
 /* The kernel is told whole seconds, and may be late. */
-static void test_an_address_is_added_while_a_second_of_the_lease_is_left_for_the_kernel(
-    void **state)
+static void test_an_address_is_added_while_a_second_of_the_lease_is_left_for_the_kernel(void **)
 {
     static struct conf bounded;
     struct core_config core;
 
-    (void)state;
     bounded = conf;
     convert_to_core(&bounded, 0, &core);
     assert_int_equal(core.vips[1].min_lease_left_ns, 0);
@@ -115,12 +110,11 @@ static void test_an_address_is_added_while_a_second_of_the_lease_is_left_for_the
     assert_false(core.vips[1].shortens_lease);
 }
 
-static void test_a_check_may_react_as_late_as_its_settings_allow(void **state)
+static void test_a_check_may_react_as_late_as_its_settings_allow(void **)
 {
     static struct conf checked;
     struct core_config core;
 
-    (void)state;
     checked = conf;
     checked.check_count = 3;
     for (int c = 0; c < checked.check_count; c++) {
@@ -140,13 +134,12 @@ static void test_a_check_may_react_as_late_as_its_settings_allow(void **state)
     assert_int_equal(core.checks[2].reaction_ns, 60 * NS_PER_S);
 }
 
-static void test_keyring_gets_names_and_keys(void **state)
+static void test_keyring_gets_names_and_keys(void **)
 {
     static const struct conf_keys keys = {
         .cluster_count = 2, .cluster = {{1}, {2}}, .has_node_key = true, .node_key = {3}};
     struct keyring_config keyring;
 
-    (void)state;
     keys_describe(&conf, &keys, 2, &keyring);
     assert_string_equal(keyring.cluster, "swarm");
     assert_int_equal(keyring.self, 2);

@@ -25,7 +25,7 @@ static struct flapping fail_every(uint64_t gap_s, unsigned times)
     return ret;
 }
 
-static void test_flapping_begins_and_ends_as_the_manual_says(void **state)
+static void test_flapping_begins_and_ends_as_the_manual_says(void **)
 {
     static const struct {
         uint64_t gap_s;
@@ -34,7 +34,6 @@ static void test_flapping_begins_and_ends_as_the_manual_says(void **state)
     } cases[] = {{5, 2, 0},   {5, 3, 20},    {5, 50, 20},   {299, 3, 20}, {299, 5, 80},
                  {300, 5, 0}, {300, 6, 600}, {900, 6, 900}, {901, 50, 0}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         const struct flapping flapping = fail_every(cases[i].gap_s, cases[i].times);
 
@@ -43,11 +42,10 @@ static void test_flapping_begins_and_ends_as_the_manual_says(void **state)
     }
 }
 
-static void test_nodes_that_fail_in_turn_are_one_incident(void **state)
+static void test_nodes_that_fail_in_turn_are_one_incident(void **)
 {
     struct flapping flapping = {0};
 
-    (void)state;
     for (unsigned node = 0; node < 5; node++) {
         flapping_add(&flapping, (struct failures){.holders = 1U << node}, at(node));
         flapping_add(&flapping, (struct failures){.standbys = 1U << node}, at(node));

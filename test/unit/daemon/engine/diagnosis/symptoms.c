@@ -12,11 +12,10 @@ static struct mono at(uint64_t seconds)
     return (struct mono){seconds * NS_PER_S};
 }
 
-static void test_a_spell_lasts_for_some_of_its_usual_pauses(void **state)
+static void test_a_spell_lasts_for_some_of_its_usual_pauses(void **)
 {
     struct episode episode = {.count = 0};
 
-    (void)state;
     assert_int_equal(episode_count(&episode, at(1)), 0);
     for (uint64_t s = 100; s <= 200; s += 20) {
         episode_add(&episode, at(s));
@@ -28,11 +27,10 @@ static void test_a_spell_lasts_for_some_of_its_usual_pauses(void **state)
     assert_int_equal(episode_count(&episode, at(400)), 1);
 }
 
-static void test_a_quick_spell_is_over_after_ten_seconds(void **state)
+static void test_a_quick_spell_is_over_after_ten_seconds(void **)
 {
     struct episode episode = {.count = 0};
 
-    (void)state;
     for (uint64_t ms = 0; ms < 2000; ms += 100) {
         episode_add(&episode, (struct mono){at(100).ns + ms * NS_PER_MS});
     }
@@ -40,7 +38,7 @@ static void test_a_quick_spell_is_over_after_ten_seconds(void **state)
     assert_int_equal(episode_count(&episode, at(112)), 0);
 }
 
-static void test_moves_and_lapses_are_counted_and_forgotten_with_a_reload(void **state)
+static void test_moves_and_lapses_are_counted_and_forgotten_with_a_reload(void **)
 {
     static const struct change moved = {.type = CHANGE_HOLDER, .vip = 2, .from = 0, .to = 1};
     static const struct change vacant = {.type = CHANGE_HOLDER, .vip = 2, .to = NODE_NONE};
@@ -50,7 +48,6 @@ static void test_moves_and_lapses_are_counted_and_forgotten_with_a_reload(void *
         .type = CHANGE_MEMBER, .node = 3, .from = MEMBER_SUSPECT, .to = MEMBER_ALIVE};
     static struct symptoms symptoms;
 
-    (void)state;
     symptoms_change(&symptoms, &moved, at(10));
     symptoms_change(&symptoms, &vacant, at(10));
     symptoms_change(&symptoms, &silent, at(10));
@@ -70,7 +67,7 @@ static void hear(struct symptoms *symptoms, enum member_state state, enum reason
     symptoms_change(symptoms, &change, at(10));
 }
 
-static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(void **state)
+static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(void **)
 {
     static const struct change lost = {
         .type = CHANGE_HOLDER, .vip = 2, .from = 3, .to = 1, .reason = REASON_HOLDER_DEAD};
@@ -79,7 +76,6 @@ static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(v
     static struct symptoms symptoms;
     const struct dropout *dropout = &symptoms.dropouts[2];
 
-    (void)state;
     symptoms_change(&symptoms, &lost, at(10)); /* it has handed it over */
     hear(&symptoms, MEMBER_ALIVE, REASON_HEARD);
     assert_int_equal(dropout->episode.count, 0);
@@ -98,13 +94,12 @@ static void test_a_holder_that_ran_all_the_time_is_told_from_one_that_was_gone(v
     assert_int_equal(dropout->node, NODE_NONE);
 }
 
-static void test_a_holder_that_returns_with_its_vip_is_not_blamed_by_an_isolated_node(void **state)
+static void test_a_holder_that_returns_with_its_vip_is_not_blamed_by_an_isolated_node(void **)
 {
     static const struct change lost = {.type = CHANGE_HOLDER, .vip = 2, .from = 3, .to = 1};
     static const struct change back = {.type = CHANGE_HOLDER, .vip = 2, .from = 1, .to = 3};
     static struct symptoms symptoms;
 
-    (void)state;
     for (unsigned has_lost = 0; has_lost <= 1; has_lost++) {
         hear(&symptoms, MEMBER_DEAD, REASON_NO_ANSWER);
         symptoms_doubt(&symptoms, 2, 3);
@@ -124,11 +119,10 @@ static void move(struct symptoms *symptoms, uint8_t to, uint64_t seconds)
     symptoms_change(symptoms, &change, at(seconds));
 }
 
-static void test_there_and_back_every_three_minutes_adds_up(void **state)
+static void test_there_and_back_every_three_minutes_adds_up(void **)
 {
     static struct symptoms symptoms;
 
-    (void)state;
     for (uint64_t s = 100; s <= 1000; s += 180) {
         move(&symptoms, 2, s);
         move(&symptoms, 1, s + 1);
@@ -140,11 +134,10 @@ static void test_there_and_back_every_three_minutes_adds_up(void **state)
     assert_int_equal(symptoms_moves(&symptoms, 0, at(1902)).count, 1);
 }
 
-static void test_bursts_add_up_from_the_third_one(void **state)
+static void test_bursts_add_up_from_the_third_one(void **)
 {
     static struct symptoms symptoms;
 
-    (void)state;
     for (uint64_t s = 100; s <= 130; s += 15) {
         assert_int_equal(symptoms_moves(&symptoms, 0, at(s)).count, 0);
         for (unsigned i = 0; i < 2; i++) {
@@ -155,12 +148,11 @@ static void test_bursts_add_up_from_the_third_one(void **state)
     assert_int_equal(symptoms_moves(&symptoms, 0, at(145)).count, 12);
 }
 
-static void test_returns_add_up_after_crashes_and_not_after_drains(void **state)
+static void test_returns_add_up_after_crashes_and_not_after_drains(void **)
 {
     static struct symptoms drained;
     static struct symptoms crashed;
 
-    (void)state;
     for (uint64_t s = 100; s <= 1000; s += 180) {
         move(&drained, 1, s);
         move(&crashed, 2, s);

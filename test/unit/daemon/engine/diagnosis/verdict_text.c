@@ -29,40 +29,36 @@ static const char *describe_lost(uint64_t nodes)
     return describe((struct finding){.cause = CAUSE_NODE_LOST, .nodes[CAUSE_NODE_LOST] = nodes}, 1);
 }
 
-static void test_a_few_nodes_are_named_and_many_are_counted(void **state)
+static void test_a_few_nodes_are_named_and_many_are_counted(void **)
 {
-    (void)state;
     assert_string_equal(describe_lost(0x02), "n2 does not reply");
     assert_string_equal(describe_lost(0x0E), "n2, n3 and n4 do not reply");
     assert_string_equal(describe_lost(0x1E), "4 nodes do not reply");
     assert_string_equal(describe_lost(0x1F), "all 5 nodes do not reply");
 }
 
-static void test_the_other_obstacles_follow_the_cause(void **state)
+static void test_the_other_obstacles_follow_the_cause(void **)
 {
     const struct finding finding = {.cause = CAUSE_NO_CONTAINER,
                                     .holder = NODE_NONE,
                                     .nodes = {[CAUSE_NO_CONTAINER] = 1, [CAUSE_DRAINED] = 2}};
 
-    (void)state;
     assert_string_equal(describe(finding, 1),
                         "no node has a healthy container of service dns; n2 is drained");
 }
 
-static void test_every_cause_has_a_phrase(void **state)
+static void test_every_cause_has_a_phrase(void **)
 {
-    (void)state;
     for (enum verdict_cause cause = CAUSE_NONE; cause < CAUSE_COUNT; cause++) {
         assert_in_range(strlen(describe((struct finding){.cause = cause}, 1)), 10, 80);
     }
 }
 
-static void test_long_names_are_cut_to_fit(void **state)
+static void test_long_names_are_cut_to_fit(void **)
 {
     const struct finding finding = {.cause = CAUSE_FAULT,
                                     .nodes = {[CAUSE_FAULT] = 0x07, [CAUSE_DRAINED] = 0x18}};
 
-    (void)state;
     assert_int_equal(strlen(describe(finding, 60)), VERDICT_TEXT - 1);
 }
 

@@ -55,9 +55,8 @@ static void read_all(struct earlier_runs *runs, struct event ret[static 3])
     assert_false(earlier_runs_next(runs, &(struct event){0}));
 }
 
-static void test_vips_are_ordered_by_when_this_node_last_held_them(void **state)
+static void test_vips_are_ordered_by_when_this_node_last_held_them(void **)
 {
-    (void)state;
     struct earlier_runs runs = {.conf = &conf, .self = 1};
     struct event events[3];
 
@@ -74,9 +73,8 @@ static void test_vips_are_ordered_by_when_this_node_last_held_them(void **state)
     assert_true(events[2].recall.held > events[0].recall.held);
 }
 
-static void test_a_vip_that_another_node_got_was_not_held_to_the_end(void **state)
+static void test_a_vip_that_another_node_got_was_not_held_to_the_end(void **)
 {
-    (void)state;
     struct earlier_runs runs = {.conf = &conf, .self = 1};
     struct event events[3];
 

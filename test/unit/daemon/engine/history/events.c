@@ -74,7 +74,7 @@ static const struct change check = {.type = CHANGE_CHECK,
                                     .to = CHECK_FAILED,
                                     .reason = REASON_CHECK_FAILED};
 
-static void test_the_log_line_says_who_and_why(void **state)
+static void test_the_log_line_says_who_and_why(void **)
 {
     static const struct {
         const struct change *change;
@@ -95,7 +95,6 @@ static void test_the_log_line_says_who_and_why(void **state)
     };
     char text[TEXT_MAX];
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         const struct explanation explanation = {reason_text(cases[i].change->reason), ""};
 
@@ -103,7 +102,7 @@ static void test_the_log_line_says_who_and_why(void **state)
     }
 }
 
-static void test_the_detail_follows_the_reason_and_not_the_next_holder(void **state)
+static void test_the_detail_follows_the_reason_and_not_the_next_holder(void **)
 {
     const struct change change = {.type = CHANGE_VIP,
                                   .node = 1,
@@ -113,18 +112,16 @@ static void test_the_detail_follows_the_reason_and_not_the_next_holder(void **st
     const struct explanation explanation = {reason_text(REASON_LINK), "eth0 has no carrier"};
     char text[TEXT_MAX];
 
-    (void)state;
     assert_string_equal(text_change(&conf, &change, explanation, text),
                         "vip ingress: holding -> releasing: the interface went down: eth0 has no "
                         "carrier (next holder: swarm-2)");
 }
 
-static void test_a_change_without_reason_ends_after_the_states(void **state)
+static void test_a_change_without_reason_ends_after_the_states(void **)
 {
     struct change change = member;
     char text[TEXT_MAX];
 
-    (void)state;
     change.reason = REASON_NONE;
     assert_string_equal(text_change(&conf, &change, (struct explanation){"", ""}, text),
                         "node swarm-3: alive -> suspect");
@@ -184,7 +181,7 @@ static void check_event(const struct change *change, const char *const expected[
     pack_free(&pack);
 }
 
-static void test_an_event_has_every_key_that_is_documented(void **state)
+static void test_an_event_has_every_key_that_is_documented(void **)
 {
     static const char time[] = "2026-11-19T15:24:05.007Z";
     static const struct {
@@ -215,7 +212,6 @@ static void test_an_event_has_every_key_that_is_documented(void **state)
           "docker", "connection refused"}},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         check_event(cases[i].change, cases[i].expected);
     }
@@ -272,13 +268,12 @@ static unsigned list(const struct events *events, unsigned ret[static 16])
     return count;
 }
 
-static void test_the_oldest_events_are_forgotten_first(void **state)
+static void test_the_oldest_events_are_forgotten_first(void **)
 {
     static struct events events;
     unsigned times[16];
     unsigned count;
 
-    (void)state;
     for (int64_t n = 0; n < 10000; n++) {
         add(&events, n % 1000);
         assert_true(events.length <= EVENTS_BYTES_MAX);
@@ -290,13 +285,12 @@ static void test_the_oldest_events_are_forgotten_first(void **state)
 }
 
 /* `vipgossip serve` relies on that to recognize the events that are replayed. */
-static void test_even_the_smallest_events_stay_within_the_promised_number(void **state)
+static void test_even_the_smallest_events_stay_within_the_promised_number(void **)
 {
     static struct events events;
     unsigned times[16];
     struct pack pack;
 
-    (void)state;
     pack_init(&pack);
     events_pack_fields(&(struct events_fields){.kind = ""}, 0, &pack);
     while (events.length + pack.length + 2 <= EVENTS_BYTES_MAX) {
@@ -306,12 +300,11 @@ static void test_even_the_smallest_events_stay_within_the_promised_number(void *
     assert_in_range(list(&events, times), 1, CONTROL_EVENTS_MAX);
 }
 
-static void test_events_of_earlier_runs_stand_before_those_of_this_one(void **state)
+static void test_events_of_earlier_runs_stand_before_those_of_this_one(void **)
 {
     static struct events events;
     unsigned times[16];
 
-    (void)state;
     add(&events, 500);
     runs(&events, 1);
     runs(&events, 2);
@@ -325,12 +318,11 @@ static void test_events_of_earlier_runs_stand_before_those_of_this_one(void **st
     assert_int_equal(times[4], 501);
 }
 
-static void test_the_state_process_is_told_each_event_of_this_run_once(void **state)
+static void test_the_state_process_is_told_each_event_of_this_run_once(void **)
 {
     static struct events events;
     size_t length;
 
-    (void)state;
     assert_null(events_unsent(&events, &length));
     runs(&events, 1);
     assert_null(events_unsent(&events, &length));
@@ -343,13 +335,12 @@ static void test_the_state_process_is_told_each_event_of_this_run_once(void **st
 }
 
 /* The longest names that a configuration may have, and what a check said. */
-static void test_the_longest_event_can_be_kept(void **state)
+static void test_the_longest_event_can_be_kept(void **)
 {
     static struct conf longest;
     struct events_entry entry = {.wall_ms = 1795101845007, .change = held};
     struct pack pack;
 
-    (void)state;
     memset(longest.nodes[1].name, 'n', sizeof longest.nodes[1].name - 1);
     memset(longest.nodes[2].name, 'n', sizeof longest.nodes[2].name - 1);
     memset(longest.vips[0].name, 'v', sizeof longest.vips[0].name - 1);
@@ -367,26 +358,24 @@ static void test_the_longest_event_can_be_kept(void **state)
     }
 }
 
-static void test_no_event_is_no_answer(void **state)
+static void test_no_event_is_no_answer(void **)
 {
     static struct events events;
     struct pack pack;
 
-    (void)state;
     pack_init(&pack);
     events_pack(&events, &pack);
     assert_int_equal(pack.length, 0);
     pack_free(&pack);
 }
 
-static void test_the_daemon_has_events_of_its_own(void **state)
+static void test_the_daemon_has_events_of_its_own(void **)
 {
     msgpack_unpacked unpacked;
     struct pack pack;
     size_t offset = 0;
     char text[TEXT_MAX];
 
-    (void)state;
     pack_init(&pack);
     events_pack_fields(
         &(struct events_fields){
@@ -403,10 +392,9 @@ static void test_the_daemon_has_events_of_its_own(void **state)
     pack_free(&pack);
 }
 
-static void test_maps_and_arrays_count_themselves_in_the_shortest_form(void **state)
+static void test_maps_and_arrays_count_themselves_in_the_shortest_form(void **)
 {
     static const size_t counts[] = {0, 15, 16, 65535, 65536};
-    (void)state;
 
     for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
         msgpack_sbuffer expected;

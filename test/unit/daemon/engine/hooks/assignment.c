@@ -84,11 +84,10 @@ static struct holder settled_holder(uint8_t live, uint8_t silent)
     return ret;
 }
 
-static void test_an_ordinary_hook_is_not_called_again_whatever_happens(void **state)
+static void test_an_ordinary_hook_is_not_called_again_whatever_happens(void **)
 {
     const struct ipc_hook_result *const results[] = {&done, &crashed, nullptr};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(results) / sizeof(results[0]); i++) {
         struct holder holder = new_holder(2, 0);
 
@@ -101,13 +100,12 @@ static void test_an_ordinary_hook_is_not_called_again_whatever_happens(void **st
     }
 }
 
-static void test_a_failed_move_is_repeated_until_it_succeeds(void **state)
+static void test_a_failed_move_is_repeated_until_it_succeeds(void **)
 {
     static const unsigned pauses[] = {1, 2, 4, 8, 16, 32, 32, 32};
     const struct ipc_hook_result throttled = {.end = IPC_HOOK_END_NOT_MOVED, .wait_s = 600};
     struct holder holder = new_holder(2, 0);
 
-    (void)state;
     for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++)
         assert_int_equal(pause_after(&holder, &refused), pauses[i]);
     assert_false(assignment_is_unused(&holder.assignment));
@@ -119,12 +117,11 @@ static void test_a_failed_move_is_repeated_until_it_succeeds(void **state)
     assert_null(assignment_move_error(&holder.assignment));
 }
 
-static void test_a_move_is_confirmed_for_ever_and_sooner_after_a_peer_changes(void **state)
+static void test_a_move_is_confirmed_for_ever_and_sooner_after_a_peer_changes(void **)
 {
     static const unsigned pauses[] = {1, 2, 4, 8, 16, 32, 32, 32, 32};
     struct holder holder = new_holder(2, 0);
 
-    (void)state;
     for (unsigned round = 0; round < 3; round++) {
         for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++)
             assert_int_equal(pause_after(&holder, &moved), pauses[i]);
@@ -134,12 +131,11 @@ static void test_a_move_is_confirmed_for_ever_and_sooner_after_a_peer_changes(vo
     }
 }
 
-static void test_many_addresses_slow_the_lookups_but_not_the_retries_of_a_move(void **state)
+static void test_many_addresses_slow_the_lookups_but_not_the_retries_of_a_move(void **)
 {
     static const unsigned pauses[] = {1, 2, 4, 8, 16, 32, 32};
     struct holder holder = settled_holder(2, 0);
 
-    (void)state;
     holder.cluster.address_count = 60;
     assert_int_equal(pause_after(&holder, &moved), 300);
     for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++)
@@ -148,12 +144,11 @@ static void test_many_addresses_slow_the_lookups_but_not_the_retries_of_a_move(v
     assert_int_equal(pause_after(&holder, &blind), 30);
 }
 
-static void test_a_hook_that_does_not_say_what_it_found_gets_six_more_calls(void **state)
+static void test_a_hook_that_does_not_say_what_it_found_gets_six_more_calls(void **)
 {
     static const unsigned pauses[] = {1, 2, 4, 8, 16, 32, NEVER_S};
     struct holder holder = new_holder(1, 1);
 
-    (void)state;
     holder.cluster.address_count = 60;
     for (unsigned round = 0; round < 2; round++) {
         for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++)
@@ -169,23 +164,21 @@ static void test_a_hook_that_does_not_say_what_it_found_gets_six_more_calls(void
     assert_non_null(assignment_move_error(&holder.assignment));
 }
 
-static void test_a_hook_need_say_only_once_what_it_found(void **state)
+static void test_a_hook_need_say_only_once_what_it_found(void **)
 {
     struct holder holder = new_holder(2, 0);
 
-    (void)state;
     (void)pause_after(&holder, &moved_blindly);
     (void)pause_after(&holder, &moved);
     for (unsigned i = 0; i < 20; i++)
         assert_in_range(pause_after(&holder, &moved_blindly), 4, 32);
 }
 
-static void test_a_reload_of_the_addresses_or_the_hook_is_followed(void **state)
+static void test_a_reload_of_the_addresses_or_the_hook_is_followed(void **)
 {
     struct assignment_subject subject = web;
     struct holder holder = settled_holder(2, 0);
 
-    (void)state;
     end_call(&holder, &moved);
     subject.addresses++;
     assignment_update(&holder.assignment, subject, true, holder.now);
@@ -199,19 +192,17 @@ static void test_a_reload_of_the_addresses_or_the_hook_is_followed(void **state)
     assert_true(mono_reached(holder.now, assignment_due(&holder.assignment)));
 }
 
-static void test_a_call_whose_result_is_lost_is_repeated(void **state)
+static void test_a_call_whose_result_is_lost_is_repeated(void **)
 {
     struct holder holder = settled_holder(2, 0);
 
-    (void)state;
     assert_int_equal(next_call_s(&holder), 60);
 }
 
-static void test_a_failed_lookup_is_no_failed_move(void **state)
+static void test_a_failed_lookup_is_no_failed_move(void **)
 {
     const struct ipc_hook_result *const results[] = {&blind, &refused, &crashed};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(results) / sizeof(results[0]); i++) {
         struct holder holder = settled_holder(2, 0);
 
@@ -225,11 +216,10 @@ static void test_a_failed_lookup_is_no_failed_move(void **state)
     }
 }
 
-static void test_a_failure_counts_while_the_move_is_in_doubt(void **state)
+static void test_a_failure_counts_while_the_move_is_in_doubt(void **)
 {
     struct holder holder = new_holder(2, 0);
 
-    (void)state;
     (void)pause_after(&holder, &moved);
     (void)pause_after(&holder, &blind);
     assert_null(assignment_move_error(&holder.assignment));
@@ -242,11 +232,10 @@ static void test_a_failure_counts_while_the_move_is_in_doubt(void **state)
     assert_non_null(assignment_move_error(&holder.assignment));
 }
 
-static void test_lookups_stay_within_the_rate_limit_while_a_peer_flaps(void **state)
+static void test_lookups_stay_within_the_rate_limit_while_a_peer_flaps(void **)
 {
     static const uint32_t counts[] = {1, 2, 6, 32, 200};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(counts) / sizeof(counts[0]); i++) {
         for (unsigned flaps = 0; flaps < 2; flaps++) {
             struct holder holder = new_holder(2, 0);
@@ -293,14 +282,13 @@ static void fight(struct holder *first, struct holder *second, const struct hold
     assert_in_range(won_s, HOUR_S * 85 / 100, HOUR_S);
 }
 
-static void test_in_a_partition_the_larger_side_wins_or_else_the_former_holder(void **state)
+static void test_in_a_partition_the_larger_side_wins_or_else_the_former_holder(void **)
 {
     static const struct {
         uint8_t first, second; /* nodes on each side */
         bool first_wins;
     } cases[] = {{1, 1, true}, {2, 2, true}, {2, 1, true}, {1, 2, false}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct holder first = settled_holder(cases[i].first, cases[i].second);
         struct holder second = new_holder(cases[i].second, cases[i].first);
@@ -309,25 +297,23 @@ static void test_in_a_partition_the_larger_side_wins_or_else_the_former_holder(v
     }
 }
 
-static void test_even_a_winner_backs_off_from_another_program(void **state)
+static void test_even_a_winner_backs_off_from_another_program(void **)
 {
     static const unsigned pauses[] = {32, 32, 32, 64, 128, 256, 256};
     struct holder holder = settled_holder(2, 0);
 
-    (void)state;
     for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++)
         assert_int_equal(pause_after(&holder, &taken_back), pauses[i]);
     assert_int_equal(pause_after(&holder, &moved), 32);
 }
 
-static void test_a_former_holder_knows_that_the_vip_needs_an_assignment(void **state)
+static void test_a_former_holder_knows_that_the_vip_needs_an_assignment(void **)
 {
     const struct assignment never_held = {0};
     const struct assignment in_cloud = {.subject.is_cloud = true};
     struct vip_view view = {.state = VIP_STANDBY, .holder = 1};
     struct holder holder = settled_holder(2, 0);
 
-    (void)state;
     assignment_update(&holder.assignment, web, false, holder.now);
     end_call(&holder, &done); /* the hook has noticed the release */
     assert_string_equal(assignment_status(&holder.assignment, &view), "unknown");

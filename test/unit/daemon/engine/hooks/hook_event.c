@@ -73,13 +73,12 @@ static void test_each_change_is_the_event_that_is_documented(void **state)
     }
 }
 
-static void test_names_and_addresses_are_those_of_the_moment(void **state)
+static void test_names_and_addresses_are_those_of_the_moment(void **)
 {
     const struct change change = {
         .type = CHANGE_VIP, .vip = 1, .from = VIP_CLAIMING, .to = VIP_HOLDING};
     struct ipc_hook_call *call = hook_event_of_change(&change, &conf, NODE_NONE, "a \x01 b");
 
-    (void)state;
     assert_non_null(call);
     assert_string_equal(call->reason, "a ? b");
     assert_string_equal(call->vip, "mail");
@@ -118,9 +117,8 @@ SPOIL(holder, call->holder[CONF_NAME_MAX] = 'x')
 SPOIL(count, call->address_count = 2)
 SPOIL(family, call->addresses[0].family = 77)
 
-static void test_news_of_another_shape_are_not_valid(void **state)
+static void test_news_of_another_shape_are_not_valid(void **)
 {
-    (void)state;
     assert_true(is_valid_but_for(spoil_nothing, 0));
     assert_false(is_valid_but_for(spoil_nothing, (size_t)-1));
     assert_false(is_valid_but_for(spoil_event, 0));

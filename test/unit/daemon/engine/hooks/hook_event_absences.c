@@ -17,10 +17,9 @@ static struct mono at(unsigned seconds)
     return (struct mono){seconds * NS_PER_S};
 }
 
-static void test_a_restart_is_not_reported(void **unused)
+static void test_a_restart_is_not_reported(void **)
 {
     struct absences absences = {0};
-    (void)unused;
 
     assert_false(absences_note(&absences, "b", MEMBER_LEFT, at(1)));
     assert_null(absences_next_lost(&absences, &with_b, at(10)));
@@ -29,10 +28,9 @@ static void test_a_restart_is_not_reported(void **unused)
     assert_null(absences_next_lost(&absences, &with_b, at(20)));
 }
 
-static void test_a_loss_and_a_return_are_reported_once(void **unused)
+static void test_a_loss_and_a_return_are_reported_once(void **)
 {
     struct absences absences = {0};
-    (void)unused;
 
     assert_false(absences_note(&absences, "b", MEMBER_DEAD, at(1)));
     assert_false(absences_note(&absences, "b", MEMBER_DEAD, at(9)));
@@ -43,10 +41,9 @@ static void test_a_loss_and_a_return_are_reported_once(void **unused)
     assert_false(absences_note(&absences, "b", MEMBER_ALIVE, at(101)));
 }
 
-static void test_a_node_that_becomes_responsible_late_reports_only_the_return(void **unused)
+static void test_a_node_that_becomes_responsible_late_reports_only_the_return(void **)
 {
     struct absences absences = {0};
-    (void)unused;
 
     assert_false(absences_note(&absences, "b", MEMBER_DEAD, at(1)));
     assert_non_null(absences_next_lost(&absences, &with_b, at(25)));
@@ -56,10 +53,9 @@ static void test_a_node_that_becomes_responsible_late_reports_only_the_return(vo
     assert_true(absences_note(&absences, "b", MEMBER_ALIVE, at(70)));
 }
 
-static void test_a_forgotten_node_is_lost_only_if_it_died(void **unused)
+static void test_a_forgotten_node_is_lost_only_if_it_died(void **)
 {
     struct absences absences = {0};
-    (void)unused;
 
     assert_false(absences_note(&absences, "b", MEMBER_LEFT, at(1)));
     assert_null(absences_next_lost(&absences, &without_b, at(11)));
@@ -70,11 +66,10 @@ static void test_a_forgotten_node_is_lost_only_if_it_died(void **unused)
     assert_non_null(absences_next_lost(&absences, &without_b, at(50)));
 }
 
-static void test_the_oldest_absence_makes_room(void **unused)
+static void test_the_oldest_absence_makes_room(void **)
 {
     struct absences absences = {0};
     char name[16];
-    (void)unused;
 
     for (unsigned i = 0; i <= NODES_MAX; i++) {
         (void)snprintf(name, sizeof name, "n%u", i);

@@ -27,11 +27,10 @@ static const char *told(struct vrrp_state *state, struct vrrp_facts facts, uint6
     return initials;
 }
 
-static void test_each_state_is_told_once_and_a_fault_ends_in_backup(void **unused)
+static void test_each_state_is_told_once_and_a_fault_ends_in_backup(void **)
 {
     struct vrrp_state state = {0};
 
-    (void)unused;
     assert_string_equal(told(&state, STARTING, 1), "");
     assert_string_equal(told(&state, STANDBY, 2), "B");
     assert_string_equal(told(&state, STANDBY, 3), "");
@@ -40,11 +39,10 @@ static void test_each_state_is_told_once_and_a_fault_ends_in_backup(void **unuse
     assert_string_equal(told(&state, HOLDS, 6), "BM");
 }
 
-static void test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended(void **unused)
+static void test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended(void **)
 {
     struct vrrp_state state = {0};
 
-    (void)unused;
     assert_string_equal(told(&state, FOREIGN, 1), "");
     assert_string_equal(told(&state, STANDBY, 1000), "");
     assert_string_equal(told(&state, HOLDS, 2499), "");
@@ -53,23 +51,21 @@ static void test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended(v
     assert_string_equal(told(&state, FOREIGN, 3000), "F");
 }
 
-static void test_without_a_stop_script_nothing_waits(void **unused)
+static void test_without_a_stop_script_nothing_waits(void **)
 {
     struct vrrp_state state = {0};
 
-    (void)unused;
     assert_string_equal(told(&state, (struct vrrp_facts){.is_foreign = true}, 1), "");
     assert_string_equal(told(&state, (struct vrrp_facts){.holds = true}, 2), "M");
 }
 
 #define HERE ((struct vrrp_facts){.is_faulty = true, .is_foreign = true, .is_here = true})
 
-static void test_the_former_master_gets_only_master_once_keepalived_has_stopped(void **unused)
+static void test_the_former_master_gets_only_master_once_keepalived_has_stopped(void **)
 {
     const struct vrrp_facts stopping = {.holds = true, .is_migrating = true};
     struct vrrp_state state = {0};
 
-    (void)unused;
     assert_string_equal(told(&state, HERE, 1), "");
     assert_string_equal(told(&state, FAULTY, 1000), ""); /* its own failed claim */
     struct vrrp_state quick = state;
@@ -84,11 +80,10 @@ static void test_the_former_master_gets_only_master_once_keepalived_has_stopped(
     assert_int_equal(endless.stopped_by.ns, 0);
 }
 
-static void test_a_check_that_fails_during_the_switch_gives_fault(void **unused)
+static void test_a_check_that_fails_during_the_switch_gives_fault(void **)
 {
     struct vrrp_state state = {0};
 
-    (void)unused;
     assert_string_equal(told(&state, HERE, 1), "");
     assert_string_equal(told(&state, FAULTY, 1000), "");
     assert_string_equal(told(&state, FAULTY, 2500), "F");
@@ -96,33 +91,30 @@ static void test_a_check_that_fails_during_the_switch_gives_fault(void **unused)
         told(&state, (struct vrrp_facts){.holds = true, .is_migrating = true}, 2501), "BM");
 }
 
-static void test_only_the_host_of_keepalived_waits_for_the_migration(void **unused)
+static void test_only_the_host_of_keepalived_waits_for_the_migration(void **)
 {
     struct vrrp_state state = {0};
 
-    (void)unused;
     assert_string_equal(told(&state, (struct vrrp_facts){.is_foreign = true}, 1), "");
     assert_string_equal(told(&state, (struct vrrp_facts){.is_migrating = true}, 2), "B");
 }
 
 /* A deadline that stayed would wake the engine without end. */
-static void test_a_reload_that_excludes_the_node_ends_the_wait(void **unused)
+static void test_a_reload_that_excludes_the_node_ends_the_wait(void **)
 {
     struct vrrp_state state = {0};
 
-    (void)unused;
     assert_string_equal(told(&state, HERE, 1), "");
     assert_string_equal(told(&state, STANDBY, 2), "");
     assert_string_equal(told(&state, (struct vrrp_facts){.is_excluded = true}, 3), "");
     assert_int_equal(state.quiet_until.ns + state.stopped_by.ns, 0);
 }
 
-static void test_a_holder_that_is_met_before_it_is_heard_repeats_no_call(void **unused)
+static void test_a_holder_that_is_met_before_it_is_heard_repeats_no_call(void **)
 {
     struct vrrp_facts unheard = FOREIGN;
     struct vrrp_state state = {0};
 
-    (void)unused;
     unheard.is_elsewhere = true;
     assert_string_equal(told(&state, STANDBY, 1), "B");
     assert_string_equal(told(&state, unheard, 2), "");
@@ -130,12 +122,11 @@ static void test_a_holder_that_is_met_before_it_is_heard_repeats_no_call(void **
     assert_string_equal(told(&state, STANDBY, 60000), "");
 }
 
-static void test_a_node_that_may_not_hold_the_vip_is_told_nothing(void **unused)
+static void test_a_node_that_may_not_hold_the_vip_is_told_nothing(void **)
 {
     const struct vrrp_facts excluded = {.is_excluded = true};
     struct vrrp_state state = {0};
 
-    (void)unused;
     assert_string_equal(told(&state, excluded, 1), "");
     assert_string_equal(
         told(&state, (struct vrrp_facts){.is_excluded = true, .is_faulty = true}, 2), "");
@@ -148,11 +139,10 @@ static void test_a_node_that_may_not_hold_the_vip_is_told_nothing(void **unused)
     assert_string_equal(told(&state, excluded, 7), "");
 }
 
-static void test_each_vip_has_its_own_sections(void **unused)
+static void test_each_vip_has_its_own_sections(void **)
 {
     static struct conf conf;
 
-    (void)unused;
     read_good(GOOD "vip w { address = 192.168.4.4  notify master { exec = /a  user = root }\n"
                    "        notify master { exec = {/b, c} }  preempt_delay = never }\n"
                    "vip x { address = 192.168.4.5  notify any { exec = /d } }\n",
@@ -165,7 +155,7 @@ static void test_each_vip_has_its_own_sections(void **unused)
     assert_int_equal(conf.notifies[conf.vips[2].notify_first].when, CONF_NOTIFY_ANY);
 }
 
-static void test_mistakes_are_named(void **unused)
+static void test_mistakes_are_named(void **)
 {
     static const char *const cases[][2] = {
         {GOOD "vip w { address = 192.168.4.4  notify up { exec = /a } }", "is not a state"},
@@ -175,7 +165,6 @@ static void test_mistakes_are_named(void **unused)
     };
     struct conf_error error;
 
-    (void)unused;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         read_bad(cases[i][0], &error);
         assert_non_null(strstr(error.text, cases[i][1]));

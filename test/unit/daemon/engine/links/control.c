@@ -152,14 +152,13 @@ static void assert_is_text(const char *bytes, size_t length, const char *text)
     assert_memory_equal(bytes + 1, text, strlen(text));
 }
 
-static void test_a_request_is_answered_and_the_connection_closed(void **state)
+static void test_a_request_is_answered_and_the_connection_closed(void **)
 {
     static const struct {
         const char *request;
         const char *answer;
     } cases[] = {{"status\n", "sss"}, {"events\n", "old"}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct server server;
         char bytes[64];
@@ -177,7 +176,7 @@ static void test_a_request_is_answered_and_the_connection_closed(void **state)
     }
 }
 
-static void test_an_order_to_drain_reaches_the_source_or_is_answered_with_its_refusal(void **state)
+static void test_an_order_to_drain_reaches_the_source_or_is_answered_with_its_refusal(void **)
 {
     static const struct {
         const char *request;
@@ -190,7 +189,6 @@ static void test_an_order_to_drain_reaches_the_source_or_is_answered_with_its_re
                  {"undrain web\n", "web", false, nullptr},
                  {"drain unknown\n", nullptr, false, "there is none"}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct server server;
         char bytes[256] = "";
@@ -216,14 +214,13 @@ static void test_an_order_to_drain_reaches_the_source_or_is_answered_with_its_re
     }
 }
 
-static void test_a_request_may_come_in_pieces(void **state)
+static void test_a_request_may_come_in_pieces(void **)
 {
     struct server server;
     char bytes[64];
     bool ended;
     int fd;
 
-    (void)state;
     open_server(&server);
     fd = connect_client(&server);
     ask(fd, "sta");
@@ -237,14 +234,13 @@ static void test_a_request_may_come_in_pieces(void **state)
     close_server(&server);
 }
 
-static void test_a_client_that_closed_its_side_still_gets_its_answer(void **state)
+static void test_a_client_that_closed_its_side_still_gets_its_answer(void **)
 {
     struct server server;
     char bytes[64];
     bool ended;
     int fd;
 
-    (void)state;
     open_server(&server);
     fd = connect_client(&server);
     ask(fd, "status\n");
@@ -255,14 +251,13 @@ static void test_a_client_that_closed_its_side_still_gets_its_answer(void **stat
     close_server(&server);
 }
 
-static void test_a_line_that_is_no_request_is_answered_with_an_error(void **state)
+static void test_a_line_that_is_no_request_is_answered_with_an_error(void **)
 {
     static const char *const requests[] = {
         "metrics\n",
         "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
         "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
         struct server server;
         char bytes[256];
@@ -283,7 +278,7 @@ static void test_a_line_that_is_no_request_is_answered_with_an_error(void **stat
     }
 }
 
-static void test_a_follower_gets_what_is_published_until_it_closes(void **state)
+static void test_a_follower_gets_what_is_published_until_it_closes(void **)
 {
     struct server server;
     struct pack pack;
@@ -291,7 +286,6 @@ static void test_a_follower_gets_what_is_published_until_it_closes(void **state)
     bool ended;
     int fd;
 
-    (void)state;
     open_server(&server);
     assert_false(control_is_followed(&server.control));
     fd = connect_client(&server);
@@ -310,14 +304,13 @@ static void test_a_follower_gets_what_is_published_until_it_closes(void **state)
     close_server(&server);
 }
 
-static void test_a_follower_that_does_not_read_is_dropped(void **state)
+static void test_a_follower_that_does_not_read_is_dropped(void **)
 {
     struct server server;
     struct pack pack;
     int published = 0;
     int fd;
 
-    (void)state;
     open_server(&server);
     fd = connect_client(&server);
     ask(fd, "events follow\n");
@@ -334,14 +327,13 @@ static void test_a_follower_that_does_not_read_is_dropped(void **state)
     close_server(&server);
 }
 
-static void test_a_large_answer_arrives_whole(void **state)
+static void test_a_large_answer_arrives_whole(void **)
 {
     struct server server;
     char *bytes = malloc(PACK_BYTES_MAX);
     bool ended;
     int fd;
 
-    (void)state;
     assert_non_null(bytes);
     open_server(&server);
     server.status_bytes = 900000;
@@ -354,14 +346,13 @@ static void test_a_large_answer_arrives_whole(void **state)
     free(bytes);
 }
 
-static void test_an_answer_that_does_not_fit_closes_the_connection(void **state)
+static void test_an_answer_that_does_not_fit_closes_the_connection(void **)
 {
     struct server server;
     char bytes[64];
     bool ended;
     int fd;
 
-    (void)state;
     open_server(&server);
     server.status_bytes = PACK_BYTES_MAX;
     fd = connect_client(&server);
@@ -416,14 +407,13 @@ static void close_all(const int *fds, int count)
     }
 }
 
-static void test_clients_share_a_count_and_do_not_wait_for_ever(void **state)
+static void test_clients_share_a_count_and_do_not_wait_for_ever(void **)
 {
     struct server server;
     char bytes[64];
     bool ended;
     int fds[2];
 
-    (void)state;
     open_server(&server);
     server.counts = 0;
     assert_answered(&server);
@@ -445,12 +435,11 @@ static void test_clients_share_a_count_and_do_not_wait_for_ever(void **state)
     close_server(&server);
 }
 
-static void test_one_client_too_many_is_told_so(void **state)
+static void test_one_client_too_many_is_told_so(void **)
 {
     struct server server;
     int fds[CONTROL_SLOTS_MAX];
 
-    (void)state;
     open_server(&server);
     connect_all(&server, fds, CONTROL_SLOTS_MAX, "sta");
     assert_refused(&server, connect_client(&server), "try again in a second");
@@ -461,13 +450,12 @@ static void test_one_client_too_many_is_told_so(void **state)
     close_server(&server);
 }
 
-static void test_followers_take_no_place_of_those_who_ask(void **state)
+static void test_followers_take_no_place_of_those_who_ask(void **)
 {
     struct server server;
     int fds[CONTROL_SLOTS_MAX];
     int late;
 
-    (void)state;
     open_server(&server);
     connect_all(&server, fds, CONTROL_SLOTS_MAX, "events follow\n");
     assert_answered(&server);
@@ -482,11 +470,10 @@ static void test_followers_take_no_place_of_those_who_ask(void **state)
     close_server(&server);
 }
 
-static void test_who_asks_nothing_or_does_not_read_gives_way(void **state)
+static void test_who_asks_nothing_or_does_not_read_gives_way(void **)
 {
     static const char *const requests[] = {"sta", "status\n"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
         struct server server;
         int fds[CONTROL_SLOTS_MAX];
@@ -503,7 +490,7 @@ static void test_who_asks_nothing_or_does_not_read_gives_way(void **state)
     }
 }
 
-static void test_a_follower_that_does_not_read_gives_way_to_another(void **state)
+static void test_a_follower_that_does_not_read_gives_way_to_another(void **)
 {
     struct server server;
     struct pack pack;
@@ -512,7 +499,6 @@ static void test_a_follower_that_does_not_read_gives_way_to_another(void **state
     bool ended;
     int late;
 
-    (void)state;
     open_server(&server);
     connect_all(&server, fds, CONTROL_SLOTS_MAX, "events follow\n");
     pack_init(&pack);
@@ -529,13 +515,12 @@ static void test_a_follower_that_does_not_read_gives_way_to_another(void **state
 }
 
 /* Both clients are accepted, and the engine ends before it has read their requests. */
-static void test_an_ending_server_answers_reads_and_refuses_orders(void **state)
+static void test_an_ending_server_answers_reads_and_refuses_orders(void **)
 {
     struct server server;
     char bytes[128] = "";
     bool ended;
 
-    (void)state;
     open_server(&server);
     const int reader = connect_client(&server);
     const int admin = connect_client(&server);
@@ -553,11 +538,10 @@ static void test_an_ending_server_answers_reads_and_refuses_orders(void **state)
     close_server(&server);
 }
 
-static void test_an_ending_server_gives_up_on_a_silent_client(void **state)
+static void test_an_ending_server_gives_up_on_a_silent_client(void **)
 {
     struct server server;
 
-    (void)state;
     open_server(&server);
     const int silent = connect_client(&server);
     turn(&server, 10);

@@ -9,7 +9,7 @@
 #include "ipc/control.h"
 #include "links/control.h"
 
-static void test_a_line_is_the_request_it_spells(void **state)
+static void test_a_line_is_the_request_it_spells(void **)
 {
     static const struct {
         const char *bytes;
@@ -48,7 +48,6 @@ static void test_a_line_is_the_request_it_spells(void **state)
     };
 
     char name[CONTROL_REQUEST_MAX];
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         assert_int_equal(request_parse(cases[i].bytes, strlen(cases[i].bytes), name),
                          cases[i].request);
@@ -56,12 +55,11 @@ static void test_a_line_is_the_request_it_spells(void **state)
     }
 }
 
-static void test_a_line_longer_than_the_bound_is_refused(void **state)
+static void test_a_line_longer_than_the_bound_is_refused(void **)
 {
     char bytes[CONTROL_REQUEST_MAX + 8];
 
     char name[CONTROL_REQUEST_MAX];
-    (void)state;
     memset(bytes, 'a', sizeof bytes);
     assert_int_equal(request_parse(bytes, CONTROL_REQUEST_MAX - 1, name), REQUEST_PARTIAL);
     assert_int_equal(request_parse(bytes, CONTROL_REQUEST_MAX, name), REQUEST_UNKNOWN);
@@ -69,10 +67,9 @@ static void test_a_line_longer_than_the_bound_is_refused(void **state)
     assert_int_equal(request_parse(bytes, sizeof bytes, name), REQUEST_UNKNOWN);
 }
 
-static void test_a_nul_is_no_end_of_a_line(void **state)
+static void test_a_nul_is_no_end_of_a_line(void **)
 {
     char name[CONTROL_REQUEST_MAX];
-    (void)state;
     assert_int_equal(request_parse("status\0\n", 8, name), REQUEST_UNKNOWN);
     assert_int_equal(request_parse("status\0", 7, name), REQUEST_PARTIAL);
 }

@@ -43,13 +43,12 @@ static void read_announcements(struct pair *pair, unsigned count)
     }
 }
 
-static void test_each_request_is_one_message(void **state)
+static void test_each_request_is_one_message(void **)
 {
     struct pair pair;
     struct ipc_message add;
     struct ipc_message message;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_add(&pair.link, 1, (struct mono){500});
     keeper_link_deadline(&pair.link, 1, (struct mono){600}, false);
@@ -125,12 +124,11 @@ static struct mono open_holding(struct pair *pair)
     return start;
 }
 
-static void test_the_timer_has_the_earliest_deadline_and_later_ones_are_sent(void **state)
+static void test_the_timer_has_the_earliest_deadline_and_later_ones_are_sent(void **)
 {
     struct pair pair;
     const struct mono start = open_holding(&pair);
 
-    (void)state;
     renew(&pair, 1, hours(start, 5));
     expect_deadline(&pair, 1, hours(start, 5));
     assert_int_equal(timer_hours(&pair), 3);
@@ -152,13 +150,12 @@ static void test_the_timer_has_the_earliest_deadline_and_later_ones_are_sent(voi
     close_pair(&pair);
 }
 
-static void test_a_vip_holds_the_timer_back_until_its_removal_is_confirmed(void **state)
+static void test_a_vip_holds_the_timer_back_until_its_removal_is_confirmed(void **)
 {
     struct pair pair;
     const struct mono start = open_holding(&pair);
     struct ipc_message reply = {.type = IPC_REMOVED, .vip = 1};
 
-    (void)state;
     keeper_link_remove(&pair.link, 1);
     reply.sequence = read_message(&pair).sequence - 1; /* a reply to an older request */
     assert_int_equal(ipc_send(pair.keeper, &reply), 0);
@@ -176,13 +173,12 @@ static void test_a_vip_holds_the_timer_back_until_its_removal_is_confirmed(void 
     close_pair(&pair);
 }
 
-static void test_what_waits_is_sent_when_the_keeper_reads_again(void **state)
+static void test_what_waits_is_sent_when_the_keeper_reads_again(void **)
 {
     struct pair pair;
     struct ipc_message message;
     unsigned count;
 
-    (void)state;
     open_pair(&pair);
     count = fill(&pair);
     keeper_link_deadline(&pair.link, 1, (struct mono){100}, false);
@@ -209,12 +205,11 @@ static void test_what_waits_is_sent_when_the_keeper_reads_again(void **state)
 }
 
 /* A host outside the cluster uses one of them [SPEC R84]. */
-static void test_one_address_is_announced_alone_and_two_that_wait_are_all(void **state)
+static void test_one_address_is_announced_alone_and_two_that_wait_are_all(void **)
 {
     struct pair pair;
     unsigned count;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_announce(&pair.link, 1, 7);
     assert_int_equal(read_message(&pair).address, 7);
@@ -232,13 +227,12 @@ static void test_one_address_is_announced_alone_and_two_that_wait_are_all(void *
     close_pair(&pair);
 }
 
-static void test_a_removal_that_waits_outlives_what_was_asked_before(void **state)
+static void test_a_removal_that_waits_outlives_what_was_asked_before(void **)
 {
     struct pair pair;
     struct ipc_message message;
     unsigned count;
 
-    (void)state;
     open_pair(&pair);
     count = fill(&pair);
     keeper_link_add(&pair.link, 1, (struct mono){300});
@@ -255,7 +249,7 @@ static void test_a_removal_that_waits_outlives_what_was_asked_before(void **stat
     close_pair(&pair);
 }
 
-static void test_the_keepers_news_become_events(void **state)
+static void test_the_keepers_news_become_events(void **)
 {
     static const struct {
         struct ipc_message message;
@@ -275,7 +269,6 @@ static void test_the_keepers_news_become_events(void **state)
     };
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_add(&pair.link, 1, (struct mono){300});
     assert_int_equal(read_message(&pair).sequence, 1);
@@ -291,7 +284,7 @@ static void test_the_keepers_news_become_events(void **state)
     close_pair(&pair);
 }
 
-static void test_frames_links_and_the_stop_become_events(void **state)
+static void test_frames_links_and_the_stop_become_events(void **)
 {
     const struct ipc_message frame = {.type = IPC_FRAME,
                                       .vip = 2,
@@ -306,7 +299,6 @@ static void test_frames_links_and_the_stop_become_events(void **state)
     struct pair pair;
     struct event event;
 
-    (void)state;
     open_pair(&pair);
     assert_true(keeper_link_to_event(&pair.link, &frame, &event));
     assert_int_equal(event.type, EVENT_FRAME);
@@ -330,13 +322,12 @@ static void test_frames_links_and_the_stop_become_events(void **state)
     close_pair(&pair);
 }
 
-static void test_the_answer_to_an_older_request_is_no_event(void **state)
+static void test_the_answer_to_an_older_request_is_no_event(void **)
 {
     struct ipc_message answer = {.type = IPC_ADDED, .vip = 1};
     struct pair pair;
     struct event event;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_add(&pair.link, 1, (struct mono){300});
     answer.sequence = read_message(&pair).sequence;
@@ -358,14 +349,13 @@ static void switch_pair(struct pair *pair)
 }
 
 static void test_what_waits_of_a_vip_that_goes_is_forgotten_and_the_rest_comes_after_the_switch(
-    void **state)
+    void **)
 {
     struct ipc_message answer = {.type = IPC_ADDED, .vip = 1};
     struct ipc_message message;
     struct event event;
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_add(&pair.link, 1, (struct mono){500});
     answer.sequence = read_message(&pair).sequence;
@@ -397,12 +387,11 @@ static void test_what_waits_of_a_vip_that_goes_is_forgotten_and_the_rest_comes_a
     close_pair(&pair);
 }
 
-static void test_a_full_socket_loses_no_probe_and_the_sync_follows_them(void **state)
+static void test_a_full_socket_loses_no_probe_and_the_sync_follows_them(void **)
 {
     struct event event;
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     pair.link.channel.blocked = true;
     keeper_link_send(&pair.link, KEEPER_SLOT_LINK_PROBE,
@@ -421,13 +410,12 @@ static void test_a_full_socket_loses_no_probe_and_the_sync_follows_them(void **s
 }
 
 /* The keeper ends an engine that names what is not there. */
-static void test_what_waits_names_no_node_and_no_vip_that_went(void **state)
+static void test_what_waits_names_no_node_and_no_vip_that_went(void **)
 {
     static const struct conf after = {.node_count = 2, .vip_count = VIPS, .address_count = 4};
     const struct conf_change change = {.nodes = 1U << 2, .vips = 1U << 0};
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     pair.link.channel.blocked = true; /* the keeper does not read for a moment */
     keeper_link_send(&pair.link, KEEPER_SLOT_PROBE,
@@ -445,7 +433,7 @@ static void test_what_waits_names_no_node_and_no_vip_that_went(void **state)
     close_pair(&pair);
 }
 
-static void test_until_the_keeper_has_switched_too_it_speaks_of_the_vip_that_went(void **state)
+static void test_until_the_keeper_has_switched_too_it_speaks_of_the_vip_that_went(void **)
 {
     const struct ipc_message former[] = {
         {.type = IPC_LINK, .vip = 0, .reason = IPC_LINK_DOWN}, /* gone */
@@ -456,7 +444,6 @@ static void test_until_the_keeper_has_switched_too_it_speaks_of_the_vip_that_wen
     const struct ipc_message later = {.type = IPC_LINK, .vip = 0, .reason = IPC_LINK_UP};
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     switch_pair(&pair);
     for (size_t i = 0; i < sizeof former / sizeof former[0]; i++) {
@@ -474,13 +461,12 @@ static void test_until_the_keeper_has_switched_too_it_speaks_of_the_vip_that_wen
     close_pair(&pair);
 }
 
-static void test_an_index_that_neither_configuration_has_ends_the_link(void **state)
+static void test_an_index_that_neither_configuration_has_ends_the_link(void **)
 {
     const struct ipc_message bad = {
         .type = IPC_LOST, .vip = 1, .address = ADDRESSES, .reason = IPC_LOST_FOREIGN};
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     switch_pair(&pair);
     assert_int_equal(ipc_send(pair.keeper, &bad), 0);
@@ -490,14 +476,13 @@ static void test_an_index_that_neither_configuration_has_ends_the_link(void **st
     close_pair(&pair);
 }
 
-static void test_a_configuration_that_is_refused_changes_no_index(void **state)
+static void test_a_configuration_that_is_refused_changes_no_index(void **)
 {
     const struct ipc_message lost = {
         .type = IPC_LOST, .vip = 2, .address = 4, .reason = IPC_LOST_FOREIGN};
     struct ipc_message message;
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_refuse(&pair.link, -EINVAL);
     message = read_message(&pair);
@@ -510,12 +495,11 @@ static void test_a_configuration_that_is_refused_changes_no_index(void **state)
     close_pair(&pair);
 }
 
-static void test_messages_are_read_until_there_is_none(void **state)
+static void test_messages_are_read_until_there_is_none(void **)
 {
     const struct ipc_message up = {.type = IPC_LINK, .vip = 2, .reason = IPC_LINK_UP};
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     for (int i = 0; i < 20; i++) {
         assert_int_equal(ipc_send(pair.keeper, &up), 0);
@@ -527,11 +511,10 @@ static void test_messages_are_read_until_there_is_none(void **state)
     close_pair(&pair);
 }
 
-static void test_a_keeper_that_ends_is_noticed_once(void **state)
+static void test_a_keeper_that_ends_is_noticed_once(void **)
 {
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     (void)close(pair.keeper);
     pair.keeper = -1;
@@ -544,11 +527,10 @@ static void test_a_keeper_that_ends_is_noticed_once(void **state)
     close_pair(&pair);
 }
 
-static void test_a_keeper_that_says_nothing_counts_as_ended(void **state)
+static void test_a_keeper_that_says_nothing_counts_as_ended(void **)
 {
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     pair.link.alive_fd = ipc_alive_open();
     assert_true(pair.link.alive_fd >= 0);
@@ -571,7 +553,7 @@ static void test_a_keeper_that_says_nothing_counts_as_ended(void **state)
     close_pair(&pair);
 }
 
-static void test_nonsense_from_the_keeper_ends_the_link(void **state)
+static void test_nonsense_from_the_keeper_ends_the_link(void **)
 {
     static const struct ipc_message cases[] = {
         {.type = IPC_ADD, .vip = 0},
@@ -580,7 +562,6 @@ static void test_nonsense_from_the_keeper_ends_the_link(void **state)
         {.type = 77},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct pair pair;
 
@@ -593,13 +574,12 @@ static void test_nonsense_from_the_keeper_ends_the_link(void **state)
     }
 }
 
-static void test_last_wills_go_before_everything_else_and_none_is_lost(void **state)
+static void test_last_wills_go_before_everything_else_and_none_is_lost(void **)
 {
     struct pair pair;
     unsigned count;
     union ipc_from_engine request;
 
-    (void)state;
     open_pair(&pair);
     count = fill(&pair) - 1; /* the last one waits */
     keeper_link_send_wills(&pair.link, 6);

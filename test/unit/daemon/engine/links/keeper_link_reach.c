@@ -15,11 +15,10 @@ static bool convert(struct ipc_message message, struct event *ret)
     return keeper_link_to_event(&link, &message, ret);
 }
 
-static void test_an_echo_reply_names_its_peer(void **state)
+static void test_an_echo_reply_names_its_peer(void **)
 {
     struct event event;
 
-    (void)state;
     assert_true(convert((struct ipc_message){.type = IPC_ECHOED, .vip = 2, .peer = 77}, &event));
     assert_int_equal(event.type, EVENT_REACH);
     assert_int_equal(event.reach.vip, 2);
@@ -27,15 +26,14 @@ static void test_an_echo_reply_names_its_peer(void **state)
 }
 
 /* The core would take it for a survey that found nothing. */
-static void test_an_echo_reply_without_a_peer_is_dropped(void **state)
+static void test_an_echo_reply_without_a_peer_is_dropped(void **)
 {
     struct event event;
 
-    (void)state;
     assert_false(convert((struct ipc_message){.type = IPC_ECHOED, .peer = ID_NONE}, &event));
 }
 
-static void test_a_survey_names_a_host_and_no_peer(void **state)
+static void test_a_survey_names_a_host_and_no_peer(void **)
 {
     const struct ipc_message message = {.type = IPC_SURVEYED,
                                         .address = IPC_SURVEYED_NAMED,
@@ -43,7 +41,6 @@ static void test_a_survey_names_a_host_and_no_peer(void **state)
                                         .neighbour = 0x0a000001};
     struct event event;
 
-    (void)state;
     assert_true(convert(message, &event));
     assert_int_equal(event.type, EVENT_REACH);
     assert_int_equal(event.reach.peer, ID_NONE);
@@ -56,11 +53,10 @@ static void test_a_survey_names_a_host_and_no_peer(void **state)
     assert_true(event.reach.has_neighbours && !event.reach.has_named);
 }
 
-static void test_a_mac_comes_with_the_link_that_heartbeats_bypass(void **state)
+static void test_a_mac_comes_with_the_link_that_heartbeats_bypass(void **)
 {
     struct event event;
 
-    (void)state;
     assert_true(convert((struct ipc_message){.type = IPC_MAC, .bypassed_link = 7}, &event));
     assert_int_equal(event.frame.bypassed_link, 7);
 }

@@ -32,11 +32,10 @@ static bool reply_counts(struct pair *pair, int error)
     return keeper_link_to_event(&pair->link, &pair->last, &event);
 }
 
-static void test_the_first_reply_confirms_a_repeated_removal(void **state)
+static void test_the_first_reply_confirms_a_repeated_removal(void **)
 {
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_remove(&pair.link, VIP);
     keeper_link_remove(&pair.link, VIP);
@@ -44,11 +43,10 @@ static void test_the_first_reply_confirms_a_repeated_removal(void **state)
     close_pair(&pair);
 }
 
-static void test_a_removal_after_an_addition_needs_its_own_reply(void **state)
+static void test_a_removal_after_an_addition_needs_its_own_reply(void **)
 {
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_remove(&pair.link, VIP);
     keeper_link_add(&pair.link, VIP, (struct mono){300});
@@ -59,11 +57,10 @@ static void test_a_removal_after_an_addition_needs_its_own_reply(void **state)
     close_pair(&pair);
 }
 
-static void test_a_retry_after_a_failure_needs_its_own_reply(void **state)
+static void test_a_retry_after_a_failure_needs_its_own_reply(void **)
 {
     struct pair pair;
 
-    (void)state;
     open_pair(&pair);
     keeper_link_remove(&pair.link, VIP);
     keeper_link_remove(&pair.link, VIP);

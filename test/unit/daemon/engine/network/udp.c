@@ -98,13 +98,12 @@ static void make(struct datagram *datagram, uint8_t first, uint16_t length)
     datagram->length = length;
 }
 
-static void test_a_datagram_reaches_the_peer_it_is_for(void **state)
+static void test_a_datagram_reaches_the_peer_it_is_for(void **)
 {
     struct node one;
     struct node two;
     struct datagram datagram;
 
-    (void)state;
     open_node(&one, 0);
     open_node(&two, 1);
     make(&datagram, 7, DATAGRAM_MAX);
@@ -119,13 +118,12 @@ static void test_a_datagram_reaches_the_peer_it_is_for(void **state)
     close_node(&two);
 }
 
-static void test_the_loop_reads_what_has_come(void **state)
+static void test_the_loop_reads_what_has_come(void **)
 {
     struct node one;
     struct node two;
     struct datagram datagram;
 
-    (void)state;
     open_node(&one, 0);
     open_node(&two, 1);
     make(&datagram, 9, 100);
@@ -140,13 +138,12 @@ static void test_the_loop_reads_what_has_come(void **state)
     close_node(&two);
 }
 
-static void test_a_drain_is_bounded(void **state)
+static void test_a_drain_is_bounded(void **)
 {
     struct node one;
     struct node two;
     struct datagram datagram;
 
-    (void)state;
     open_node(&one, 0);
     open_node(&two, 1);
     make(&datagram, 9, 100);
@@ -159,7 +156,7 @@ static void test_a_drain_is_bounded(void **state)
     close_node(&two);
 }
 
-static void test_a_datagram_that_is_too_long_is_seen_to_be(void **state)
+static void test_a_datagram_that_is_too_long_is_seen_to_be(void **)
 {
     static const uint8_t bytes[DATAGRAM_MAX + 500];
     struct node two;
@@ -167,7 +164,6 @@ static void test_a_datagram_that_is_too_long_is_seen_to_be(void **state)
     socklen_t length;
     int fd;
 
-    (void)state;
     open_node(&two, 1);
     fd = socket(AF_INET, SOCK_DGRAM, 0);
     assert_true(fd >= 0);
@@ -180,13 +176,12 @@ static void test_a_datagram_that_is_too_long_is_seen_to_be(void **state)
     close_node(&two);
 }
 
-static void test_a_closed_port_names_the_peer_and_costs_no_datagram(void **state)
+static void test_a_closed_port_names_the_peer_and_costs_no_datagram(void **)
 {
     struct node one;
     struct node two;
     struct datagram datagram;
 
-    (void)state;
     open_node(&one, 0);
     open_node(&two, 1);
     make(&datagram, 7, 100);
@@ -204,13 +199,12 @@ static void test_a_closed_port_names_the_peer_and_costs_no_datagram(void **state
     close_node(&two);
 }
 
-static void test_an_error_that_waits_hides_no_datagram(void **state)
+static void test_an_error_that_waits_hides_no_datagram(void **)
 {
     struct node one;
     struct node two;
     struct datagram datagram;
 
-    (void)state;
     open_node(&one, 0);
     open_node(&two, 1);
     make(&datagram, 7, 100);
@@ -224,14 +218,13 @@ static void test_an_error_that_waits_hides_no_datagram(void **state)
     close_node(&two);
 }
 
-static void test_the_loop_goes_on_after_a_closed_port(void **state)
+static void test_the_loop_goes_on_after_a_closed_port(void **)
 {
     struct node one;
     struct node two;
     struct datagram datagram;
     int turns = 0;
 
-    (void)state;
     open_node(&one, 0);
     make(&datagram, 7, 100);
     assert_int_equal(udp_send(&one.udp, 2, &datagram), UDP_SENT);
@@ -251,14 +244,13 @@ static void test_the_loop_goes_on_after_a_closed_port(void **state)
     close_node(&two);
 }
 
-static void test_every_path_carries_every_datagram(void **state)
+static void test_every_path_carries_every_datagram(void **)
 {
     const struct udp_handlers handlers = {on_datagram, on_unreachable, nullptr};
     struct node one;
     struct node two;
     struct datagram datagram;
 
-    (void)state;
     open_node(&two, 1);
     close_node(&two);
     memset(&one, 0, sizeof one);
@@ -285,13 +277,12 @@ static void test_every_path_carries_every_datagram(void **state)
     close_node(&two);
 }
 
-static void test_an_address_that_is_not_here_is_waited_for(void **state)
+static void test_an_address_that_is_not_here_is_waited_for(void **)
 {
     const struct udp_handlers handlers = {on_datagram, on_unreachable, nullptr};
     struct node node;
     struct datagram datagram;
 
-    (void)state;
     memset(&node, 0, sizeof node);
     node.conf.port = own_port();
     add_address(&node.conf, 0, "192.0.2.77"); /* RFC 5737: nobody's */
@@ -306,11 +297,10 @@ static void test_an_address_that_is_not_here_is_waited_for(void **state)
     close_node(&node);
 }
 
-static void test_a_peer_that_comes_by_a_reload_has_a_sender_at_once(void **state)
+static void test_a_peer_that_comes_by_a_reload_has_a_sender_at_once(void **)
 {
     struct node node;
 
-    (void)state;
     open_node(&node, 0);
     assert_int_equal(node.udp.sockets[0].sender_count, 2);
     add_address(&node.conf, 3, "127.71.12.4");
@@ -335,11 +325,10 @@ static int try_port(const struct node *node, int reuse_address, int reuse_port)
     return result;
 }
 
-static void test_nobody_else_gets_the_port(void **state)
+static void test_nobody_else_gets_the_port(void **)
 {
     struct node node;
 
-    (void)state;
     open_node(&node, 1);
     for (int flags = 0; flags < 4; flags++) {
         assert_int_equal(try_port(&node, flags & 1, flags >> 1), EADDRINUSE);
@@ -349,7 +338,7 @@ static void test_nobody_else_gets_the_port(void **state)
 }
 
 /* In a namespace: the last one. */
-static void test_hosts_that_do_not_answer_cost_the_others_nothing(void **state)
+static void test_hosts_that_do_not_answer_cost_the_others_nothing(void **)
 {
     const struct udp_handlers handlers = {on_datagram, on_unreachable, nullptr};
     struct node one;
@@ -357,7 +346,6 @@ static void test_hosts_that_do_not_answer_cost_the_others_nothing(void **state)
     struct datagram datagram;
     int network = silent_network_open();
 
-    (void)state;
     if (network < 0) {
         SKIP_BECAUSE("no network namespace with a tap device can be made");
     }

@@ -52,7 +52,7 @@ static void describe(const struct conf *conf, const struct paths *paths, char te
     }
 }
 
-static void test_every_address_of_a_peer_is_a_path(void **state)
+static void test_every_address_of_a_peer_is_a_path(void **)
 {
     static const struct {
         const char *own;
@@ -74,7 +74,6 @@ static void test_every_address_of_a_peer_is_a_path(void **state)
         {"10.0.0.1", "fd00::2", ""},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct conf conf = {.port = 7112};
         struct paths paths;
@@ -89,7 +88,7 @@ static void test_every_address_of_a_peer_is_a_path(void **state)
     }
 }
 
-static void test_a_network_shared_with_a_discovered_peer_has_a_path(void **state)
+static void test_a_network_shared_with_a_discovered_peer_has_a_path(void **)
 {
     static const struct {
         const char *peer;
@@ -103,7 +102,6 @@ static void test_a_network_shared_with_a_discovered_peer_has_a_path(void **state
         {"10.5.0.2 203.0.113.2", false, "10.1.0.1>10.5.0.2 10.5.0.1>203.0.113.2"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct conf conf = {.port = 7112};
         struct paths paths;
@@ -118,13 +116,12 @@ static void test_a_network_shared_with_a_discovered_peer_has_a_path(void **state
     }
 }
 
-static void test_a_peer_is_found_by_exactly_its_address_and_port(void **state)
+static void test_a_peer_is_found_by_exactly_its_address_and_port(void **)
 {
     struct conf conf = {.port = 7112};
     struct paths paths;
     union endpoint address;
 
-    (void)state;
     add_node(&conf, "10.0.0.1 fd00::1");
     add_node(&conf, "10.0.0.2 fd00::2");
     add_node(&conf, "10.0.0.3 fd00::3");
@@ -139,13 +136,12 @@ static void test_a_peer_is_found_by_exactly_its_address_and_port(void **state)
     assert_int_equal(paths_peer(&paths, &address), -1);
 }
 
-static void test_no_two_paths_have_the_same_sender(void **state)
+static void test_no_two_paths_have_the_same_sender(void **)
 {
     struct conf conf = {.port = 7112};
     struct paths paths;
     bool taken[CONF_PATHS_MAX][PATHS_FROM_MAX] = {{false}};
 
-    (void)state;
     add_node(&conf, "10.0.0.1 10.1.0.1 10.2.0.1");
     for (int n = 1; n < NODES_MAX; n++) {
         add_node(&conf, "10.0.0.2 10.1.0.2 10.2.0.2 10.3.0.2");
@@ -164,12 +160,11 @@ static void test_no_two_paths_have_the_same_sender(void **state)
     assert_int_equal(paths.from_count[3], 0);
 }
 
-static void test_most_addresses_on_both_sides_fit(void **state)
+static void test_most_addresses_on_both_sides_fit(void **)
 {
     struct conf conf = {.port = 7112};
     struct paths paths;
 
-    (void)state;
     for (int n = 0; n < NODES_MAX; n++) {
         add_node(&conf, "10.0.0.1 fd00::1 10.0.0.2 fd00::2");
     }

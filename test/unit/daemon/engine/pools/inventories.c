@@ -173,13 +173,12 @@ static void test_text_is_cleaned_and_later_elements_are_skipped(void **state)
     }
 }
 
-static void test_only_a_mistake_of_a_container_explains_missing_tasks(void **state)
+static void test_only_a_mistake_of_a_container_explains_missing_tasks(void **)
 {
     static struct inventories all = {
         .own = {.mistake_count = 2,
                 .mistakes = {{IPC_MISTAKE_NO_TASK, "web", "10.0.0.1"},
                              {IPC_MISTAKE_DEPLOY_LABELS, "web", "vipgossip.ports"}}}};
-    (void)state;
     assert_true(inventories_should_show(&all, &all.own.mistakes[0]));
     all.own.mistakes[1].kind = IPC_MISTAKE_BAD_PORTS;
     assert_false(inventories_should_show(&all, &all.own.mistakes[0]));

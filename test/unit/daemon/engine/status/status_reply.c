@@ -295,7 +295,7 @@ static unsigned check_row(const char *row, const msgpack_object *map)
     return count;
 }
 
-static void test_the_facts_are_those_that_the_documentation_lists(void **state)
+static void test_the_facts_are_those_that_the_documentation_lists(void **)
 {
     struct cluster *cluster = new_cluster();
     struct answer facts;
@@ -305,7 +305,6 @@ static void test_the_facts_are_those_that_the_documentation_lists(void **state)
     unsigned top = 0;
     unsigned nested = 0;
 
-    (void)state;
     assert_non_null(file);
     unpack(cluster, 0, &facts);
     while (fgets(line, sizeof line, file) != nullptr && strstr(line, "| `time` |") == nullptr) {
@@ -370,13 +369,12 @@ static void assert_schema(const msgpack_object *map, const struct row *rows)
     assert_int_equal(count, map->via.map.size);
 }
 
-static void test_the_facts_have_the_keys_and_types_of_the_schema(void **state)
+static void test_the_facts_have_the_keys_and_types_of_the_schema(void **)
 {
     struct cluster *cluster = new_cluster();
     struct answer answer;
     const msgpack_object *facts = &answer.map.data;
 
-    (void)state;
     run(cluster, 5 * NS_PER_S);
     unpack(cluster, 0, &answer);
     assert_schema(facts, ROWS(top));
@@ -392,13 +390,12 @@ static void test_the_facts_have_the_keys_and_types_of_the_schema(void **state)
     free_cluster(cluster);
 }
 
-static void test_a_node_that_just_started_knows_nothing_of_the_others(void **state)
+static void test_a_node_that_just_started_knows_nothing_of_the_others(void **)
 {
     struct cluster *cluster = new_cluster();
     struct answer facts;
     const msgpack_object *node;
 
-    (void)state;
     unpack(cluster, 0, &facts);
     assert_value(&facts.map.data, "cluster", "\"swarm\"");
     assert_value(&facts.map.data, "node", "\"n1\"");
@@ -420,11 +417,10 @@ static void test_a_node_that_just_started_knows_nothing_of_the_others(void **sta
     free_cluster(cluster);
 }
 
-static void test_the_holder_is_the_same_to_both(void **state)
+static void test_the_holder_is_the_same_to_both(void **)
 {
     struct cluster *cluster = new_cluster();
 
-    (void)state;
     run(cluster, 20 * NS_PER_S);
     for (int n = 0; n < NODES - 1; n++) {
         struct answer facts;
@@ -450,13 +446,12 @@ static void test_the_holder_is_the_same_to_both(void **state)
     free_cluster(cluster);
 }
 
-static void test_of_a_peer_it_says_what_the_peer_says_and_what_it_measures(void **state)
+static void test_of_a_peer_it_says_what_the_peer_says_and_what_it_measures(void **)
 {
     struct cluster *cluster = new_cluster();
     struct answer facts;
     const msgpack_object *node;
 
-    (void)state;
     run(cluster, 20 * NS_PER_S);
     unpack(cluster, 1, &facts);
     node = item(&facts.map.data, "nodes", 0);
@@ -481,7 +476,7 @@ static void test_of_a_peer_it_says_what_the_peer_says_and_what_it_measures(void 
     free_cluster(cluster);
 }
 
-static void test_of_itself_it_measures_nothing(void **state)
+static void test_of_itself_it_measures_nothing(void **)
 {
     static const char *const keys[] = {"last_heard_ms", "rtt_us", "loss_percent", "path",
                                        "hears_me"};
@@ -489,7 +484,6 @@ static void test_of_itself_it_measures_nothing(void **state)
     struct answer facts;
     const msgpack_object *self;
 
-    (void)state;
     run(cluster, 5 * NS_PER_S);
     unpack(cluster, 1, &facts);
     self = item(&facts.map.data, "nodes", 1);
@@ -501,14 +495,13 @@ static void test_of_itself_it_measures_nothing(void **state)
     free_cluster(cluster);
 }
 
-static void test_drops_and_wrong_macs_are_counted(void **state)
+static void test_drops_and_wrong_macs_are_counted(void **)
 {
     struct cluster *cluster = new_cluster();
     struct answer facts;
     const msgpack_object *drops;
     const msgpack_object *counters;
 
-    (void)state;
     (void)wire_ingress(&cluster->peers[0].wire, cluster->peers[0].core, (const uint8_t *)"x", 1,
                        &cluster->message);
     cluster->peers[0].wire.peers[2].mac_failures = 4;
@@ -541,12 +534,11 @@ static void assert_names(const msgpack_object *facts, const char *list, const ch
 }
 
 /* After reloads things may stand anywhere, and between them nothing. */
-static void test_people_see_the_order_of_the_file_and_no_empty_slot(void **state)
+static void test_people_see_the_order_of_the_file_and_no_empty_slot(void **)
 {
     struct cluster *cluster = new_cluster();
     struct answer answer;
 
-    (void)state;
     cluster->conf.nodes[0].rank = 1;
     cluster->conf.nodes[1].rank = 2;
     unpack(cluster, 0, &answer);
@@ -561,14 +553,13 @@ static void test_people_see_the_order_of_the_file_and_no_empty_slot(void **state
     free_cluster(cluster);
 }
 
-static void test_the_largest_cluster_fits(void **state)
+static void test_the_largest_cluster_fits(void **)
 {
     struct cluster *cluster = new_cluster();
     struct core_config config;
     struct keyring_config keyring;
     struct pack pack;
 
-    (void)state;
     cluster->conf.node_count = NODES_MAX;
     cluster->conf.vip_count = VIPS_MAX;
     cluster->conf.address_count = CONF_ADDRESSES_MAX;
@@ -603,12 +594,11 @@ static void test_the_largest_cluster_fits(void **state)
 }
 
 /* Its interface is nothing that anybody has to mend. */
-static void test_a_node_that_is_no_candidate_says_nothing_of_the_interface(void **state)
+static void test_a_node_that_is_no_candidate_says_nothing_of_the_interface(void **)
 {
     struct cluster *cluster = new_cluster();
     struct answer facts;
 
-    (void)state;
     unpack(cluster, 0, &facts);
     assert_value(item(&facts.map.data, "vips", 0), "link", "\"port\"");
     assert_value(item(&facts.map.data, "vips", 0), "port_of", "\"br0\"");
@@ -622,13 +612,12 @@ static void test_a_node_that_is_no_candidate_says_nothing_of_the_interface(void 
     free_cluster(cluster);
 }
 
-static void test_a_route_that_is_missing_has_its_reason(void **state)
+static void test_a_route_that_is_missing_has_its_reason(void **)
 {
     struct cluster *cluster = new_cluster();
     struct answer facts;
     const msgpack_object *vip;
 
-    (void)state;
     cluster->conf.vips[0].route_count = cluster->conf.route_count = 2;
     for (uint8_t i = 0; i < 2; i++) {
         cluster->conf.routes[i].network =

@@ -41,7 +41,7 @@ struct self_case {
     uint64_t expected; /* one bit per node */
 };
 
-static void test_the_local_addresses_tell_which_node_this_is(void **state)
+static void test_the_local_addresses_tell_which_node_this_is(void **)
 {
     static const struct self_case cases[] = {
         {{"127.0.0.1", "192.168.4.1"}, 1}, {{"127.0.0.1", "192.168.4.2"}, 2}, {{"fd00::1"}, 1},
@@ -50,7 +50,6 @@ static void test_the_local_addresses_tell_which_node_this_is(void **state)
     };
     struct conf *conf = cluster_new();
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct kernel_address local[3];
         size_t count = 0;
@@ -72,7 +71,7 @@ struct route_case {
     unsigned expected;
 };
 
-static void test_the_longest_connected_route_gives_the_interface(void **state)
+static void test_the_longest_connected_route_gives_the_interface(void **)
 {
     static const struct route_case cases[] = {
         {"192.168.4.3", 2},  {"192.168.4.200", 3}, {"192.168.5.3", 0}, {"10.1.2.3", 4},
@@ -95,7 +94,6 @@ static void test_the_longest_connected_route_gives_the_interface(void **state)
         {address_of("192.168.9.1", 32), 11, 0},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct conf_address vip = address_of(cases[i].vip, 32);
         const unsigned found =
@@ -106,7 +104,7 @@ static void test_the_longest_connected_route_gives_the_interface(void **state)
     }
 }
 
-static void test_the_ends_of_a_network_are_no_hosts(void **state)
+static void test_the_ends_of_a_network_are_no_hosts(void **)
 {
     static const struct {
         const char *address;
@@ -121,7 +119,6 @@ static void test_the_ends_of_a_network_are_no_hosts(void **state)
         {"fd00::", "fd00::", 64, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct conf_address address = address_of(cases[i].address, 32);
         const struct local_route route = {address_of(cases[i].network, cases[i].prefix), 2, 0};
@@ -131,24 +128,22 @@ static void test_the_ends_of_a_network_are_no_hosts(void **state)
     }
 }
 
-static void test_the_first_of_equal_routes_wins(void **state)
+static void test_the_first_of_equal_routes_wins(void **)
 {
     const struct local_route routes[] = {{address_of("10.0.0.0", 8), 4, 7},
                                          {address_of("10.0.0.0", 8), 5, 7}};
     const struct conf_address vip = address_of("10.9.9.9", 32);
 
-    (void)state;
     assert_int_equal(local_find_interface(&vip, routes, 2), 4);
     assert_int_equal(local_find_interface(&vip, routes, 0), 0);
 }
 
-static void test_a_list_of_addresses_is_read_by_people(void **state)
+static void test_a_list_of_addresses_is_read_by_people(void **)
 {
     const struct conf_address list[] = {address_of("10.0.0.1", 32), address_of("fd00::1", 128)};
     char text[64];
     char narrow[16];
 
-    (void)state;
     local_list_addresses(list, 2, text, sizeof(text));
     assert_string_equal(text, "10.0.0.1, fd00::1");
     local_list_addresses(list, 0, text, sizeof(text));
@@ -157,13 +152,12 @@ static void test_a_list_of_addresses_is_read_by_people(void **state)
     assert_string_equal(narrow, "10.0.0.1, fd...");
 }
 
-static void test_every_address_leads_to_its_vip(void **state)
+static void test_every_address_leads_to_its_vip(void **)
 {
     struct conf *conf = calloc(1, sizeof(*conf));
     struct lookup *lookup = calloc(1, sizeof(*lookup));
     struct conf_address other = address_of("10.0.4.1", 32);
 
-    (void)state;
     assert_non_null(conf);
     assert_non_null(lookup);
     conf->vip_count = 2;

@@ -22,23 +22,21 @@ static struct vip held_vip(uint32_t kernel_lease_s)
     return vip;
 }
 
-static void test_an_absent_vip_needs_nothing(void **state)
+static void test_an_absent_vip_needs_nothing(void **)
 {
     struct vip vip;
 
-    (void)state;
     vip_init_absent(&vip, 2, 0);
     assert_int_equal(vip_due(&vip, UINT64_MAX), VIP_DUE_NOTHING);
     assert_true(vip_next_ns(&vip, 0) == CLOCK_NEVER_NS);
     assert_false(vip_may_announce(&vip, 0));
 }
 
-static void test_addresses_go_at_the_deadline_and_not_a_moment_later(void **state)
+static void test_addresses_go_at_the_deadline_and_not_a_moment_later(void **)
 {
     const struct vip vip = held_vip(2);
     const uint64_t deadline = 100 * S + 400 * MS;
 
-    (void)state;
     assert_true(vip_next_ns(&vip, 0) == deadline);
     assert_int_equal(vip_due(&vip, deadline - 1), VIP_DUE_NOTHING);
     assert_true(vip_may_announce(&vip, deadline - 1));
@@ -46,22 +44,20 @@ static void test_addresses_go_at_the_deadline_and_not_a_moment_later(void **stat
     assert_false(vip_may_announce(&vip, deadline));
 }
 
-static void test_a_new_deadline_counts_at_once_whether_later_or_earlier(void **state)
+static void test_a_new_deadline_counts_at_once_whether_later_or_earlier(void **)
 {
     struct vip vip = held_vip(2);
 
-    (void)state;
     vip_set_deadline(&vip, 100 * S + 900 * MS);
     assert_int_equal(vip_due(&vip, 100 * S + 899 * MS), VIP_DUE_NOTHING);
     vip_set_deadline(&vip, 100 * S + 100 * MS);
     assert_int_equal(vip_due(&vip, 100 * S + 100 * MS), VIP_DUE_REMOVE);
 }
 
-static void test_a_deadline_for_a_vip_that_is_gone_comes_too_late(void **state)
+static void test_a_deadline_for_a_vip_that_is_gone_comes_too_late(void **)
 {
     struct vip vip = held_vip(2);
 
-    (void)state;
     vip_note_removed(&vip);
     vip_set_deadline(&vip, UINT64_MAX);
     assert_int_equal(vip.phase, VIP_ABSENT);
@@ -69,11 +65,10 @@ static void test_a_deadline_for_a_vip_that_is_gone_comes_too_late(void **state)
     assert_true(vip_next_ns(&vip, 0) == CLOCK_NEVER_NS);
 }
 
-static void test_the_kernels_lifetime_is_renewed_at_half_of_it(void **state)
+static void test_the_kernels_lifetime_is_renewed_at_half_of_it(void **)
 {
     struct vip vip = held_vip(2);
 
-    (void)state;
     vip_set_deadline(&vip, UINT64_MAX);
     assert_true(vip_next_ns(&vip, 0) == 101 * S);
     assert_int_equal(vip_due(&vip, 101 * S - 1), VIP_DUE_NOTHING);
@@ -83,31 +78,28 @@ static void test_the_kernels_lifetime_is_renewed_at_half_of_it(void **state)
     assert_true(vip_next_ns(&vip, 0) == 102 * S);
 }
 
-static void test_removal_goes_before_renewal(void **state)
+static void test_removal_goes_before_renewal(void **)
 {
     struct vip vip = held_vip(2);
 
-    (void)state;
     vip_set_deadline(&vip, 101 * S);
     assert_int_equal(vip_due(&vip, 101 * S), VIP_DUE_REMOVE);
 }
 
-static void test_a_keeper_that_overslept_the_kernels_lifetime_gives_up(void **state)
+static void test_a_keeper_that_overslept_the_kernels_lifetime_gives_up(void **)
 {
     struct vip vip = held_vip(2);
 
-    (void)state;
     vip_set_deadline(&vip, UINT64_MAX);
     assert_int_equal(vip_due(&vip, 102 * S - 1), VIP_DUE_RENEW);
     assert_int_equal(vip_due(&vip, 102 * S), VIP_DUE_REMOVE);
     assert_false(vip_may_announce(&vip, 102 * S));
 }
 
-static void test_without_a_kernel_lease_only_the_deadline_counts(void **state)
+static void test_without_a_kernel_lease_only_the_deadline_counts(void **)
 {
     struct vip vip = held_vip(0);
 
-    (void)state;
     vip_set_deadline(&vip, 5000 * S);
     assert_int_equal(vip_due(&vip, 5000 * S - 1), VIP_DUE_NOTHING);
     assert_true(vip_next_ns(&vip, 0) == 5000 * S);
@@ -127,11 +119,10 @@ static struct vip bounded_vip(uint32_t kernel_lease_s, uint64_t left_ns)
     return vip;
 }
 
-static void test_a_lifetime_and_the_kernels_lateness_end_before_the_deadline(void **state)
+static void test_a_lifetime_and_the_kernels_lateness_end_before_the_deadline(void **)
 {
     struct vip vip;
 
-    (void)state;
     vip_init_absent(&vip, 2, S);
     assert_int_equal(vip_lifetime_s(&vip, 100 * S, 0), 2);
     assert_int_equal(vip_lifetime_s(&vip, 3 * S, 0), 2);
@@ -150,13 +141,12 @@ static void test_a_lifetime_and_the_kernels_lateness_end_before_the_deadline(voi
 
 /* Whatever the moments at which a deadline moves and somebody looks, no lifetime that the kernel is
  * told may end, late as it can be, after the deadline of that moment. */
-static void test_no_renewal_outlives_the_deadline_and_a_holder_that_is_heard_stays(void **state)
+static void test_no_renewal_outlives_the_deadline_and_a_holder_that_is_heard_stays(void **)
 {
     const uint64_t lease_ns = 2163 * MS; /* what is left of 2500 ms, if nothing took any time */
     uint64_t now = 100 * S;
     struct vip vip = bounded_vip(1, lease_ns);
 
-    (void)state;
     for (unsigned turn = 0; turn < 20000; turn++) {
         const uint64_t next = vip_next_ns(&vip, now);
         const uint64_t beat = vip.deadline_ns - lease_ns + 625 * MS;
@@ -174,11 +164,10 @@ static void test_no_renewal_outlives_the_deadline_and_a_holder_that_is_heard_sta
     }
 }
 
-static void test_who_is_cut_off_renews_as_long_as_a_second_is_left(void **state)
+static void test_who_is_cut_off_renews_as_long_as_a_second_is_left(void **)
 {
     struct vip vip = bounded_vip(2, 3500 * MS);
 
-    (void)state;
     assert_true(vip.lifetime_ns == 2 * S);
     /* In the half of it another whole second is longer than what is left. */
     assert_true(vip_next_ns(&vip, 100 * S) == 101 * S + 1);
@@ -192,11 +181,10 @@ static void test_who_is_cut_off_renews_as_long_as_a_second_is_left(void **state)
     assert_int_equal(vip_due(&vip, 102 * S + 1), VIP_DUE_REMOVE);
 }
 
-static void test_a_renewal_that_not_every_address_had_counts_for_nothing(void **state)
+static void test_a_renewal_that_not_every_address_had_counts_for_nothing(void **)
 {
     struct vip vip = bounded_vip(2, 4 * S);
 
-    (void)state;
     vip_note_renewed(&vip, 101 * S, 2);
     vip_note_shortened(&vip, 1);
     assert_true(vip.lifetime_ns == S);
@@ -207,11 +195,10 @@ static void test_a_renewal_that_not_every_address_had_counts_for_nothing(void **
     assert_int_equal(vip_due(&vip, 102 * S), VIP_DUE_REMOVE);
 }
 
-static void test_another_kernel_lease_is_told_at_once(void **state)
+static void test_another_kernel_lease_is_told_at_once(void **)
 {
     struct vip vip = held_vip(2);
 
-    (void)state;
     vip_set_deadline(&vip, UINT64_MAX);
     vip_set_kernel_lease(&vip, 2, 0);
     assert_int_equal(vip_due(&vip, 100 * S), VIP_DUE_NOTHING);
@@ -225,11 +212,10 @@ static void test_another_kernel_lease_is_told_at_once(void **state)
     assert_int_equal(vip_due(&vip, 100 * S), VIP_DUE_RENEW);
 }
 
-static void test_a_refused_removal_is_tried_again_and_claims_nothing(void **state)
+static void test_a_refused_removal_is_tried_again_and_claims_nothing(void **)
 {
     struct vip vip = held_vip(2);
 
-    (void)state;
     vip_note_remove_failed(&vip, 100 * S);
     assert_false(vip_may_announce(&vip, 100 * S));
     assert_int_equal(vip_due(&vip, 100 * S + VIP_RETRY_NS - 1), VIP_DUE_NOTHING);
@@ -237,11 +223,10 @@ static void test_a_refused_removal_is_tried_again_and_claims_nothing(void **stat
     assert_int_equal(vip_due(&vip, 100 * S + VIP_RETRY_NS), VIP_DUE_REMOVE);
 }
 
-static void test_a_vip_that_goes_takes_its_claims_with_it(void **state)
+static void test_a_vip_that_goes_takes_its_claims_with_it(void **)
 {
     struct vip vip = held_vip(2);
 
-    (void)state;
     sweep_start(&vip.announce);
     sweep_start(&vip.renew);
     sweep_start(&vip.probe);
@@ -252,11 +237,10 @@ static void test_a_vip_that_goes_takes_its_claims_with_it(void **state)
 }
 
 /* One address that a host outside the cluster uses, or all of them. */
-static void test_a_round_of_one_address_ends_with_it(void **state)
+static void test_a_round_of_one_address_ends_with_it(void **)
 {
     struct sweep sweep = {.active = false};
 
-    (void)state;
     sweep_start_one(&sweep, 2);
     assert_int_equal(sweep.next, 2);
     assert_int_equal(sweep_end(&sweep, 5), 3);
@@ -279,11 +263,10 @@ static void test_a_round_of_one_address_ends_with_it(void **state)
     assert_true(sweep.next >= sweep_end(&sweep, 5));
 }
 
-static void test_a_sweep_waits_for_the_queue_and_starts_over_when_asked(void **state)
+static void test_a_sweep_waits_for_the_queue_and_starts_over_when_asked(void **)
 {
     struct sweep sweep = {.active = false};
 
-    (void)state;
     assert_true(sweep_next_ns(&sweep) == CLOCK_NEVER_NS);
     sweep_start(&sweep);
     assert_true(sweep_next_ns(&sweep) == 0);
@@ -307,12 +290,11 @@ static struct vip sole_vip(void)
     return vip;
 }
 
-static void test_a_sole_holder_keeps_its_addresses_for_30_s_after_the_deadline(void **state)
+static void test_a_sole_holder_keeps_its_addresses_for_30_s_after_the_deadline(void **)
 {
     struct vip vip = sole_vip();
     const uint64_t deadline = vip.deadline_ns;
 
-    (void)state;
     assert_true(vip_next_ns(&vip, 100 * S) == 101 * S);
     assert_true(vip_may_announce(&vip, 130 * S - 1));
     assert_int_equal(vip_due(&vip, 130 * S), VIP_DUE_REMOVE); /* the kernel's lifetime is over */
@@ -325,12 +307,11 @@ static void test_a_sole_holder_keeps_its_addresses_for_30_s_after_the_deadline(v
     assert_true(vip_may_announce(&vip, deadline + 30 * S));
 }
 
-static void test_another_host_cancels_the_extension_until_the_next_deadline(void **state)
+static void test_another_host_cancels_the_extension_until_the_next_deadline(void **)
 {
     struct vip vip = sole_vip();
     const uint64_t deadline = vip.deadline_ns;
 
-    (void)state;
     assert_true(vip_probe_ns(&vip, 200 * MS) == deadline);
     vip.probed_ns = deadline;
     assert_true(vip_probe_ns(&vip, 200 * MS) == deadline + 200 * MS);
@@ -341,11 +322,10 @@ static void test_another_host_cancels_the_extension_until_the_next_deadline(void
     assert_true(vip_may_announce(&vip, deadline + 10 * S));
 }
 
-static void test_the_extension_ends_at_once_and_with_the_addresses(void **state)
+static void test_the_extension_ends_at_once_and_with_the_addresses(void **)
 {
     struct vip vip = sole_vip();
 
-    (void)state;
     vip_set_sole(&vip, false);
     assert_int_equal(vip_due(&vip, 100 * S), VIP_DUE_RENEW);
     assert_int_equal(vip_lifetime_s(&vip, vip.deadline_ns, 100 * S), 2);
@@ -357,12 +337,11 @@ static void test_the_extension_ends_at_once_and_with_the_addresses(void **state)
     assert_true(vip_probe_ns(&vip, 200 * MS) == CLOCK_NEVER_NS);
 }
 
-static void test_a_renewal_may_join_another_from_halfway_on(void **state)
+static void test_a_renewal_may_join_another_from_halfway_on(void **)
 {
     const uint64_t start_ns = 100 * NS_PER_S;
     struct vip vip;
 
-    (void)state;
     vip_init_absent(&vip, 2, 0);
     assert_false(vip_may_renew_early(&vip, start_ns));
     vip_note_renewed(&vip, start_ns, 2);
@@ -377,12 +356,11 @@ static void test_a_renewal_may_join_another_from_halfway_on(void **state)
     assert_false(vip_may_renew_early(&vip, start_ns + 900 * NS_PER_MS));
 }
 
-static void test_the_expiry_for_the_engine_never_precedes_the_keepers_own_timer(void **state)
+static void test_the_expiry_for_the_engine_never_precedes_the_keepers_own_timer(void **)
 {
     const uint64_t now_ns = 100 * NS_PER_S;
     struct vip vip;
 
-    (void)state;
     vip_init_absent(&vip, 2, 0);
     assert_int_equal(vip_expiry_ns(&vip, now_ns), CLOCK_NEVER_NS);
     vip_note_renewed(&vip, now_ns, 2);

@@ -85,7 +85,7 @@ static void assert_copies(int fd, uint8_t node, const char *from, uint16_t port)
     assert_int_equal(errno, EAGAIN);
 }
 
-static void test_each_node_gets_its_own_three_times_over_every_path(void **state)
+static void test_each_node_gets_its_own_three_times_over_every_path(void **)
 {
     struct conf conf = {.interval_ns = 10000000};
     struct will will;
@@ -93,7 +93,6 @@ static void test_each_node_gets_its_own_three_times_over_every_path(void **state
     const struct ipc_will second = will_for(2);
     int fds[3];
 
-    (void)state;
     add_node(&conf, "127.0.0.1", "127.0.1.1");
     add_node(&conf, "127.0.0.2", "127.0.1.2");
     add_node(&conf, "127.0.0.3", "127.0.1.3");
@@ -112,13 +111,12 @@ static void test_each_node_gets_its_own_three_times_over_every_path(void **state
         (void)close(fds[i]);
 }
 
-static void test_nothing_goes_to_whom_no_will_was_deposited_for(void **state)
+static void test_nothing_goes_to_whom_no_will_was_deposited_for(void **)
 {
     struct conf conf = {.interval_ns = 10000000};
     struct will will = {0};
     int fd;
 
-    (void)state;
     will_close(&will); /* never opened */
     add_node(&conf, "127.0.0.1", nullptr);
     add_node(&conf, "127.0.0.2", nullptr);
@@ -130,8 +128,7 @@ static void test_nothing_goes_to_whom_no_will_was_deposited_for(void **state)
     (void)close(fd);
 }
 
-static void test_a_later_will_replaces_the_one_before_and_a_taken_port_costs_only_the_port(
-    void **state)
+static void test_a_later_will_replaces_the_one_before_and_a_taken_port_costs_only_the_port(void **)
 {
     struct conf conf = {.interval_ns = 10000000};
     struct will will = {0};
@@ -140,7 +137,6 @@ static void test_a_later_will_replaces_the_one_before_and_a_taken_port_costs_onl
     int taken;
     int fd;
 
-    (void)state;
     add_node(&conf, "127.0.0.1", nullptr);
     add_node(&conf, "127.0.0.2", nullptr);
     fd = listen_on("127.0.0.2", &conf.port);
@@ -158,7 +154,7 @@ static void test_a_later_will_replaces_the_one_before_and_a_taken_port_costs_onl
 }
 
 /* In a namespace: the last one. */
-static void test_hosts_that_do_not_answer_keep_it_from_nobody(void **state)
+static void test_hosts_that_do_not_answer_keep_it_from_nobody(void **)
 {
     struct conf conf = {.interval_ns = 10000000};
     struct will will;
@@ -166,7 +162,6 @@ static void test_hosts_that_do_not_answer_keep_it_from_nobody(void **state)
     const int network = silent_network_open();
     int fd;
 
-    (void)state;
     if (network < 0)
         SKIP_BECAUSE("no network namespace with a tap device can be made");
     add_node(&conf, "10.9.0.1", nullptr);

@@ -10,9 +10,8 @@
 
 #include <cmocka.h>
 
-static void test_a_packet_counts_for_a_whole_second_and_little_longer(void **state)
+static void test_a_packet_counts_for_a_whole_second_and_little_longer(void **)
 {
-    (void)state;
     for (uint64_t at_ns = 0; at_ns < 3 * NS_PER_S; at_ns += 7 * NS_PER_MS) {
         struct pace pace = {0};
 

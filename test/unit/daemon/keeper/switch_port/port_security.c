@@ -41,17 +41,15 @@ static struct port_security open_port(void)
     return test;
 }
 
-static void test_one_packet_shows_that_a_port_is_open(void **state)
+static void test_one_packet_shows_that_a_port_is_open(void **)
 {
-    (void)state;
     assert_false(port_security_attempt(&(struct port_security){0}, 0));
     assert_int_equal(open_port().result, SENDER_PORT_OPEN);
     assert_int_equal(open_port().next_ns, CLOCK_NEVER_NS);
 }
 
-static void test_a_filter_is_found_quickly_and_so_is_its_end(void **state)
+static void test_a_filter_is_found_quickly_and_so_is_its_end(void **)
 {
-    (void)state;
     struct port_security test = {0};
 
     (void)attempt(&test, DROPS_ANONYMOUS);
@@ -63,9 +61,8 @@ static void test_a_filter_is_found_quickly_and_so_is_its_end(void **state)
     assert_int_equal(test.result, SENDER_PORT_OPEN);
 }
 
-static void test_silence_changes_no_result_and_slows_the_attempts(void **state)
+static void test_silence_changes_no_result_and_slows_the_attempts(void **)
 {
-    (void)state;
     struct port_security tests[] = {{0}, open_port()};
 
     port_security_prompt(&tests[1], NS_PER_S);
@@ -78,9 +75,8 @@ static void test_silence_changes_no_result_and_slows_the_attempts(void **state)
     assert_true(tests[0].next_ns > NS_PER_M);
 }
 
-static void test_an_open_port_counts_as_filtered_only_after_three_losses(void **state)
+static void test_an_open_port_counts_as_filtered_only_after_three_losses(void **)
 {
-    (void)state;
     struct port_security test = open_port();
 
     port_security_prompt(&test, NS_PER_S);
@@ -91,9 +87,8 @@ static void test_an_open_port_counts_as_filtered_only_after_three_losses(void **
     assert_int_equal(test.result, SENDER_PORT_FILTERED);
 }
 
-static void test_an_answered_probe_cancels_a_test_but_replaces_none(void **state)
+static void test_an_answered_probe_cancels_a_test_but_replaces_none(void **)
 {
-    (void)state;
     struct port_security open = open_port();
     struct port_security untested = {0};
 
@@ -105,9 +100,8 @@ static void test_an_answered_probe_cancels_a_test_but_replaces_none(void **state
     assert_int_equal(untested.next_ns, 0);
 }
 
-static void test_prompts_cause_an_attempt_every_two_seconds_at_most(void **state)
+static void test_prompts_cause_an_attempt_every_two_seconds_at_most(void **)
 {
-    (void)state;
     struct port_security test = open_port();
 
     port_security_prompt(&test, NS_PER_S);

@@ -18,9 +18,8 @@ static const uint8_t said[] = {
 #define COUNT     (HEADER + 3)
 #define ADDRESSES (HEADER + 8)
 
-static void test_its_addresses_are_found(void **state)
+static void test_its_addresses_are_found(void **)
 {
-    (void)state;
     struct vrrp_advert advert;
     assert_true(vrrp_parse_raw(said, sizeof(said), AF_INET, &advert));
     assert_int_equal(advert.priority, 0);
@@ -28,9 +27,8 @@ static void test_its_addresses_are_found(void **state)
     assert_memory_equal(advert.addresses[0].bytes, said + ADDRESSES, 4);
 }
 
-static void test_without_an_ip_header_it_is_ipv6(void **state)
+static void test_without_an_ip_header_it_is_ipv6(void **)
 {
-    (void)state;
     uint8_t bytes[8 + 16] = {0x31, 51, 0, 1, 0, 100};
     struct vrrp_advert advert;
     bytes[8] = 0xfd;
@@ -39,9 +37,8 @@ static void test_without_an_ip_header_it_is_ipv6(void **state)
     assert_memory_equal(advert.addresses[0].bytes, bytes + 8, 16);
 }
 
-static void test_a_router_that_goes_on_has_a_priority(void **state)
+static void test_a_router_that_goes_on_has_a_priority(void **)
 {
-    (void)state;
     uint8_t bytes[sizeof(said)];
     struct vrrp_advert advert;
     memcpy(bytes, said, sizeof(said));
@@ -51,9 +48,8 @@ static void test_a_router_that_goes_on_has_a_priority(void **state)
 }
 
 /* In memory of that size exactly, for the sanitizers. */
-static void test_what_is_cut_off_or_lies_about_its_size_is_not_read_past_its_end(void **state)
+static void test_what_is_cut_off_or_lies_about_its_size_is_not_read_past_its_end(void **)
 {
-    (void)state;
     for (size_t length = 0; length <= sizeof(said); length++) {
         uint8_t *bytes = test_malloc(length + 1);
         struct vrrp_advert advert;

@@ -30,9 +30,8 @@ static int read_variables(const struct variable *variables, const char *self_nam
     return result;
 }
 
-static void test_the_least_that_is_needed_gives_defaults(void **state)
+static void test_the_least_that_is_needed_gives_defaults(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     static const struct variable variables[] = {
@@ -67,9 +66,8 @@ static void test_the_least_that_is_needed_gives_defaults(void **state)
     assert_int_equal(conf.vips[0].kernel_lease_s, 2);
 }
 
-static void test_quotes_that_a_file_of_variables_keeps_are_taken_away(void **state)
+static void test_quotes_that_a_file_of_variables_keeps_are_taken_away(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     static const struct variable variables[] = {
@@ -91,9 +89,8 @@ static void test_quotes_that_a_file_of_variables_keeps_are_taken_away(void **sta
     assert_string_equal(conf.self_name, "10.0.0.1");
 }
 
-static void test_variables_that_do_not_count_are_named(void **state)
+static void test_variables_that_do_not_count_are_named(void **)
 {
-    (void)state;
     char text[512];
     environment_clear(nullptr);
     setenv("VIPGOSSIP_NODE", "a", 1);
@@ -105,9 +102,8 @@ static void test_variables_that_do_not_count_are_named(void **state)
     environment_clear(nullptr);
 }
 
-static void test_what_kubernetes_sets_for_a_service_is_passed_over(void **state)
+static void test_what_kubernetes_sets_for_a_service_is_passed_over(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     char text[512];
@@ -139,9 +135,8 @@ static void test_what_kubernetes_sets_for_a_service_is_passed_over(void **state)
     environment_clear(nullptr);
 }
 
-static void test_every_variable_is_read(void **state)
+static void test_every_variable_is_read(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     static const struct variable variables[] = {
@@ -178,9 +173,8 @@ static void test_every_variable_is_read(void **state)
     assert_int_equal(conf.self_priority, 9);
 }
 
-static void test_priority_is_that_of_the_node_that_this_is(void **state)
+static void test_priority_is_that_of_the_node_that_this_is(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     static const struct variable variables[] = {
@@ -200,9 +194,8 @@ static void test_priority_is_that_of_the_node_that_this_is(void **state)
     assert_int_equal(conf.vips[0].priority[1], 250);
 }
 
-static void test_self_without_a_priority_keeps_that_of_the_list(void **state)
+static void test_self_without_a_priority_keeps_that_of_the_list(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     static const struct variable variables[] = {
@@ -244,9 +237,8 @@ static void assert_refused(const struct refused *cases, size_t count)
     }
 }
 
-static void test_bad_variables_are_refused_with_their_name(void **state)
+static void test_bad_variables_are_refused_with_their_name(void **)
 {
-    (void)state;
     static const struct refused cases[] = {
         {{BASE},
          "VIPGOSSIP_KEY or VIPGOSSIP_KEY_FILE is required; generate a key with 'vipgossip keygen' "
@@ -312,9 +304,8 @@ static void test_bad_variables_are_refused_with_their_name(void **state)
     assert_refused(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_bad_addresses_are_refused_with_their_variable(void **state)
+static void test_bad_addresses_are_refused_with_their_variable(void **)
 {
-    (void)state;
     static const struct refused cases[] = {
         {{KEY, {"PEERS", "10.0.0.1"}}, "VIPGOSSIP_VIRTUAL_IPS: not set; example: 192.168.4.3"},
         {{KEY, {"PEERS", ""}}, "VIPGOSSIP_PEERS: empty; give it a value or unset it"},
@@ -346,9 +337,8 @@ static void test_bad_addresses_are_refused_with_their_variable(void **state)
     assert_refused(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-static void test_a_long_list_item_is_refused(void **state)
+static void test_a_long_list_item_is_refused(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     char peers[1000];
@@ -360,9 +350,8 @@ static void test_a_long_list_item_is_refused(void **state)
     assert_non_null(strstr(error.text, "is too long for an address"));
 }
 
-static void test_a_long_key_is_refused(void **state)
+static void test_a_long_key_is_refused(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     char key[257] = "";
@@ -376,9 +365,8 @@ static void test_a_long_key_is_refused(void **state)
         "environment: VIPGOSSIP_KEY: too long; expected one or two keys of 44 characters");
 }
 
-static void test_peers_decide_whether_the_environment_is_used(void **state)
+static void test_peers_decide_whether_the_environment_is_used(void **)
 {
-    (void)state;
     environment_clear(nullptr);
     assert_false(conf_environment_is_used());
     setenv("VIPGOSSIP_NODE", "a", 1);
@@ -388,9 +376,8 @@ static void test_peers_decide_whether_the_environment_is_used(void **state)
     environment_clear(nullptr);
 }
 
-static void test_file_and_environment_that_say_the_same_are_the_same(void **state)
+static void test_file_and_environment_that_say_the_same_are_the_same(void **)
 {
-    (void)state;
     static struct conf conf, file;
     struct conf_error error;
     static const struct variable variables[] = {
@@ -407,9 +394,8 @@ static void test_file_and_environment_that_say_the_same_are_the_same(void **stat
     assert_int_equal(conf_hash(&conf), conf_hash(&file));
 }
 
-static void test_keeping_connections_can_be_switched_off(void **state)
+static void test_keeping_connections_can_be_switched_off(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     struct variable variables[] = {

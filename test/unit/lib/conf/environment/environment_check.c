@@ -33,9 +33,8 @@ static const char *word(const struct conf_words *words)
     return conf_word(&conf, words, 0);
 }
 
-static void test_the_webhook_is_independent_of_the_hook(void **state)
+static void test_the_webhook_is_independent_of_the_hook(void **)
 {
-    (void)state;
     assert_string_equal(READ(OURS, "VIPGOSSIP_WEBHOOK=https://a/b?c=d"), "");
     assert_int_equal(conf.hook.count, 0);
     assert_string_equal(word(&conf.webhook), "https://a/b?c=d");
@@ -48,9 +47,8 @@ static void test_the_webhook_is_independent_of_the_hook(void **state)
     assert_string_equal(READ(TEXT "hook = /bin/true", KEY, "VIPGOSSIP_WEBHOOK=http://a"), "");
 }
 
-static void test_each_check_variable_makes_one_check(void **state)
+static void test_each_check_variable_makes_one_check(void **)
 {
-    (void)state;
     assert_string_equal(READ(OURS, "VIPGOSSIP_FOLLOW=proxy_traefik", "VIPGOSSIP_CHECK_TCP=80",
                              "VIPGOSSIP_CHECK_HTTP=http://a/b", "VIPGOSSIP_CHECK_DNS=pi.hole@::1"),
                         "");
@@ -75,9 +73,8 @@ static void test_each_check_variable_makes_one_check(void **state)
                            "VIPGOSSIP_CHECK_TCP: \"web\" is not HOST:PORT"));
 }
 
-static void test_a_whole_configuration_takes_the_key_and_other_variables_on_top(void **state)
+static void test_a_whole_configuration_takes_the_key_and_other_variables_on_top(void **)
 {
-    (void)state;
     assert_string_equal(READ(TEXT, KEY, "VIPGOSSIP_PREEMPT=no", "KEEPALIVED_VIRTUAL_IPS=10.0.0.8"),
                         "");
     assert_true(conf_environment_is_source());
@@ -91,9 +88,8 @@ static void test_a_whole_configuration_takes_the_key_and_other_variables_on_top(
     assert_non_null(strstr(READ(TEXT, OURS), "move the setting of VIPGOSSIP_VIRTUAL_IPS into it"));
 }
 
-static void test_the_checks_of_keepalived_images_are_taken(void **state)
+static void test_the_checks_of_keepalived_images_are_taken(void **)
 {
-    (void)state;
     assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_PORT=53", "KEEPALIVED_CHECK_IP=any"), "");
     assert_string_equal(word(&conf.checks[0].target), "127.0.0.1:53");
     assert_string_equal(READ(THEIRS, "KEEPALIVED_CHECK_PORT=53", "KEEPALIVED_CHECK_IP=2001:db8::1"),
@@ -111,9 +107,8 @@ static void test_the_checks_of_keepalived_images_are_taken(void **state)
     assert_int_equal(conf.checks[0].weight, -10);
 }
 
-static void test_with_their_variables_a_node_without_a_check_waits_before_it_preempts(void **state)
+static void test_with_their_variables_a_node_without_a_check_waits_before_it_preempts(void **)
 {
-    (void)state;
     assert_string_equal(READ(THEIRS), "");
     assert_int_equal(conf.vips[0].preempt_delay_ns, 15 * NS_PER_S);
     assert_string_equal(READ(THEIRS, "VIPGOSSIP_PREEMPT_DELAY=2s"), "");
@@ -122,9 +117,8 @@ static void test_with_their_variables_a_node_without_a_check_waits_before_it_pre
     assert_int_equal(conf.vips[0].preempt_delay_ns, 0);
 }
 
-static void test_the_router_id_selects_the_port(void **state)
+static void test_the_router_id_selects_the_port(void **)
 {
-    (void)state;
     assert_string_equal(READ(OPEN, "KEEPALIVED_ROUTER_ID=51"), "");
     assert_int_equal(conf.port, 7112);
     assert_string_equal(READ(OPEN, "KEEPALIVED_ROUTER_ID=host-1", "KEEPALIVED_VRID=52"), "");
@@ -133,9 +127,8 @@ static void test_the_router_id_selects_the_port(void **state)
     assert_int_equal(conf.port, 7112);
 }
 
-static void test_listed_peers_stay_on_the_default_port(void **state)
+static void test_listed_peers_stay_on_the_default_port(void **)
 {
-    (void)state;
     assert_string_equal(READ(THEIRS, "KEEPALIVED_ROUTER_ID=52"), "");
     assert_int_equal(conf.port, 7112);
     assert_string_equal(READ(OPEN, "KEEPALIVED_ROUTER_ID=52", "VIPGOSSIP_PEERS=10.0.0.1"), "");

@@ -70,9 +70,8 @@ static void skip_beside_a_default_file(void)
         SKIP_BECAUSE("this host has " CONF_FILE_DEFAULT);
 }
 
-static void test_a_compose_file_is_taken_as_it_is(void **state)
+static void test_a_compose_file_is_taken_as_it_is(void **)
 {
-    (void)state;
     skip_beside_a_default_file();
     static const char *const variables[] = {COMPOSE, nullptr};
     read_good_environment(variables);
@@ -87,9 +86,8 @@ static void test_a_compose_file_is_taken_as_it_is(void **state)
     assert_int_equal(conf.hook.count, 0);
 }
 
-static void test_lists_are_read_however_the_images_want_them(void **state)
+static void test_lists_are_read_however_the_images_want_them(void **)
 {
-    (void)state;
     static const struct {
         const char *variables[8];
         const char *addresses;
@@ -116,9 +114,8 @@ static void test_lists_are_read_however_the_images_want_them(void **state)
     }
 }
 
-static void test_the_key_of_a_password_is_the_same_on_every_node(void **state)
+static void test_the_key_of_a_password_is_the_same_on_every_node(void **)
 {
-    (void)state;
     static const char *const one[] = {COMPOSE, nullptr};
     static const char *const two[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
                                       "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
@@ -135,9 +132,8 @@ static void test_the_key_of_a_password_is_the_same_on_every_node(void **state)
     assert_string_not_equal(conf.key_text, key);
 }
 
-static void test_nodes_that_list_each_other_agree_once_each_has_added_itself(void **state)
+static void test_nodes_that_list_each_other_agree_once_each_has_added_itself(void **)
 {
-    (void)state;
     static const char *const one[] = {
         "KEEPALIVED_UNICAST_PEERS=10.0.0.2", "KEEPALIVED_VIRTUAL_IPS=10.0.0.9/24",
         "KEEPALIVED_PASSWORD=wh1sper", "KEEPALIVED_PRIORITY=200", nullptr};
@@ -159,9 +155,8 @@ static void test_nodes_that_list_each_other_agree_once_each_has_added_itself(voi
     assert_int_equal(conf_hash(&conf), hash);
 }
 
-static void test_our_own_names_win(void **state)
+static void test_our_own_names_win(void **)
 {
-    (void)state;
     static const char *const variables[] = {COMPOSE,
                                             "VIPGOSSIP_KEY=" KEY,
                                             "VIPGOSSIP_VIRTUAL_IPS=10.0.0.7",
@@ -177,9 +172,8 @@ static void test_our_own_names_win(void **state)
     assert_false(conf_environment_may_lack_self());
 }
 
-static void test_nodes_without_a_priority_have_that_of_the_images(void **state)
+static void test_nodes_without_a_priority_have_that_of_the_images(void **)
 {
-    (void)state;
     static const char *const variables[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
                                             "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
                                             "KEEPALIVED_PASSWORD=wh1sper", nullptr};
@@ -187,9 +181,8 @@ static void test_nodes_without_a_priority_have_that_of_the_images(void **state)
     assert_int_equal(conf.self_priority, 150);
 }
 
-static void test_the_state_breaks_the_tie_in_our_own_list_of_peers(void **state)
+static void test_the_state_breaks_the_tie_in_our_own_list_of_peers(void **)
 {
-    (void)state;
     static const struct {
         const char *variable;
         int priority;
@@ -219,7 +212,7 @@ static const char *notify_words(const char *variable)
     return ret;
 }
 
-static void test_a_script_is_found_in_each_usual_form(void **state)
+static void test_a_script_is_found_in_each_usual_form(void **)
 {
     static const char *const forms[][2] = {
         {"KEEPALIVED_NOTIFY_SCRIPT=notify \"/bin/echo\"", "/bin/echo INSTANCE VI_1"},
@@ -234,13 +227,12 @@ static void test_a_script_is_found_in_each_usual_form(void **state)
         {"KEEPALIVED_NOTIFY=notify.sh", ""},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
         assert_string_equal(notify_words(forms[i][0]), forms[i][1]);
     }
 }
 
-static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridden(void **state)
+static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridden(void **)
 {
     static const char script[] = "KEEPALIVED_NOTIFY=/bin/echo";
     static const struct {
@@ -264,7 +256,6 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
         {{script, "VIPGOSSIP_MODE=quorum"}, DELAY_NEVER_NS, 0},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         read_good_environment(
             (const char *const[]){"KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2 10.0.0.3",
@@ -276,12 +267,11 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
     }
 }
 
-static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(void **state)
+static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(void **)
 {
     const char *const more[] = {nullptr, "VIPGOSSIP_PREEMPT_DELAY=4s", "KEEPALIVED_STATE=MASTER",
                                 "VIPGOSSIP_PREEMPT=yes"};
 
-    (void)state;
     for (size_t i = 0; i < sizeof(more) / sizeof(more[0]); i++) {
         read_good_environment((const char *const[]){
             "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2", "VIPGOSSIP_KEY=" KEY,
@@ -291,11 +281,10 @@ static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(v
 }
 
 /* Otherwise nodes would report different configurations during an upgrade. */
-static void test_a_script_changes_no_setting_that_must_match_on_all_nodes(void **state)
+static void test_a_script_changes_no_setting_that_must_match_on_all_nodes(void **)
 {
     const char *variables[] = {COMPOSE, nullptr, nullptr};
 
-    (void)state;
     read_good_environment(variables);
     const uint32_t hash = conf_hash(&conf);
     variables[sizeof(variables) / sizeof(variables[0]) - 2] = "KEEPALIVED_NOTIFY_SCRIPT=/bin/echo";
@@ -304,7 +293,7 @@ static void test_a_script_changes_no_setting_that_must_match_on_all_nodes(void *
     assert_int_equal(conf_hash(&conf), hash);
 }
 
-static void test_the_addresses_of_a_pool_get_the_script_only_without_a_vip(void **state)
+static void test_the_addresses_of_a_pool_get_the_script_only_without_a_vip(void **)
 {
     const char *variables[] = {"KEEPALIVED_UNICAST_PEERS=192.168.4.1 192.168.4.2",
                                "KEEPALIVED_PASSWORD=wh1sper",
@@ -313,7 +302,6 @@ static void test_the_addresses_of_a_pool_get_the_script_only_without_a_vip(void 
                                nullptr,
                                nullptr};
 
-    (void)state;
     read_good_environment(variables);
     assert_int_equal(conf.vip_count, 2);
     assert_true(conf.vips[0].notify_count == 1 && conf.vips[1].notify_count == 1);
@@ -325,9 +313,8 @@ static void test_the_addresses_of_a_pool_get_the_script_only_without_a_vip(void 
     }
 }
 
-static void test_what_cannot_be_is_refused_with_the_remedy(void **state)
+static void test_what_cannot_be_is_refused_with_the_remedy(void **)
 {
-    (void)state;
     static const struct {
         const char *variables[6];
         const char *message;
@@ -349,9 +336,8 @@ static void test_what_cannot_be_is_refused_with_the_remedy(void **state)
         read_bad_environment(cases[i].variables, cases[i].message);
 }
 
-static void test_a_missing_key_names_the_command_that_generates_one(void **state)
+static void test_a_missing_key_names_the_command_that_generates_one(void **)
 {
-    (void)state;
     skip_beside_a_default_file();
     static const char *const without[] = {"KEEPALIVED_UNICAST_PEERS=10.0.0.1",
                                           "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", nullptr};
@@ -364,9 +350,8 @@ static void collect(void *arg, const char *text)
     strcat(arg, "\n");
 }
 
-static void test_every_variable_is_taken_or_named(void **state)
+static void test_every_variable_is_taken_or_named(void **)
 {
-    (void)state;
     static const char *const variables[] = {COMPOSE, "KEEPALIVED_GARP_DELAY=443",
                                             "KEEPALIVED_NOPREEMPT=true", nullptr};
     static const char *const named[] = {"its own VIPGOSSIP_PORT",
@@ -389,9 +374,8 @@ static void test_every_variable_is_taken_or_named(void **state)
         assert_null(strstr(notes, taken[i]));
 }
 
-static void test_a_tracked_interface_that_no_check_can_express_is_reported(void **state)
+static void test_a_tracked_interface_that_no_check_can_express_is_reported(void **)
 {
-    (void)state;
     static const char *const variables[] = {"VIPGOSSIP_KEY=" KEY,
                                             "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
                                             "KEEPALIVED_TRACK_INTERFACE_1=eth0:1",
@@ -407,9 +391,8 @@ static void test_a_tracked_interface_that_no_check_can_express_is_reported(void 
     assert_non_null(strstr(notes, "_3: \"eth3\" is not monitored"));
 }
 
-static void test_the_password_does_not_stay_in_the_environment(void **state)
+static void test_the_password_does_not_stay_in_the_environment(void **)
 {
-    (void)state;
     static const char *const variables[] = {COMPOSE, nullptr};
     read_good_environment(variables);
     const char *before = getenv("KEEPALIVED_PASSWORD");
@@ -418,9 +401,8 @@ static void test_the_password_does_not_stay_in_the_environment(void **state)
     assert_null(getenv("KEEPALIVED_PASSWORD"));
 }
 
-static void test_a_mounted_keepalived_conf_is_named_with_what_to_do(void **state)
+static void test_a_mounted_keepalived_conf_is_named_with_what_to_do(void **)
 {
-    (void)state;
     static const char *const variables[] = {COMPOSE, "KEEPALIVED_CONF=/etc/passwd", nullptr};
     char notes[8192] = "";
     read_good_environment(variables);
@@ -431,9 +413,8 @@ static void test_a_mounted_keepalived_conf_is_named_with_what_to_do(void **state
 #define PAIR   "VIPGOSSIP_KEY=" KEY, "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2"
 #define ROUTER "KEEPALIVED_VIRTUAL_IPS=['10.0.0.100/24 dev eth0','203.0.113.5/29 dev eth1']"
 
-static void test_addresses_on_two_interfaces_are_a_group_of_vips(void **state)
+static void test_addresses_on_two_interfaces_are_a_group_of_vips(void **)
 {
-    (void)state;
     static const char *const one[] = {PAIR, ROUTER, "VIPGOSSIP_MODE=quorum", nullptr};
     static const char *const two[] = {
         PAIR, "KEEPALIVED_VIRTUAL_IPS=203.0.113.5/29 dev ens2, 10.0.0.100",
@@ -454,9 +435,8 @@ static void test_addresses_on_two_interfaces_are_a_group_of_vips(void **state)
     assert_int_equal(conf_hash(&conf), hash);
 }
 
-static void test_addresses_on_one_interface_stay_one_vip(void **state)
+static void test_addresses_on_one_interface_stay_one_vip(void **)
 {
-    (void)state;
     static const char *const ours[] = {PAIR, ROUTER, "VIPGOSSIP_INTERFACE=eth9", nullptr};
     static const char *const same[] = {PAIR, "KEEPALIVED_INTERFACE=eth0",
                                        "KEEPALIVED_VIRTUAL_IPS=10.0.0.9 dev eth0, 203.0.113.0/29",

@@ -76,13 +76,12 @@ static void keep(struct pair *pair, struct conf_change *ret)
     conf_change_find(&pair->reload, ret);
 }
 
-static void test_what_stays_keeps_its_slot_wherever_it_stands(void **unused)
+static void test_what_stays_keeps_its_slot_wherever_it_stands(void **)
 {
     struct pair *pair = new_pair();
     struct conf_change change;
     char text[200];
 
-    (void)unused;
     set(pair->after.nodes[0].name, "n2");
     set(pair->after.nodes[1].name, "other");
     set(pair->after.nodes[2].name, "n0");
@@ -126,13 +125,12 @@ static void assert_order(const struct conf *conf, const char *names)
 
 /* The slot of one that went is empty until something new comes; people see the order of the file.
  */
-static void test_a_slot_is_empty_until_something_new_takes_it(void **unused)
+static void test_a_slot_is_empty_until_something_new_takes_it(void **)
 {
     struct pair *pair = new_pair();
     struct conf_change change;
     const uint32_t hash = conf_hash(&pair->before);
 
-    (void)unused;
     assert_order(&pair->before, "n0 n1 n2 ");
     set(pair->after.nodes[0].name, "n2");
     set(pair->after.nodes[1].name, "n0");
@@ -159,12 +157,11 @@ static void test_a_slot_is_empty_until_something_new_takes_it(void **unused)
 
 /* As many as there may be, and all are others: each slot is free in the moment in which its owner
  * goes. */
-static void test_a_full_configuration_may_be_replaced_by_another_full_one(void **unused)
+static void test_a_full_configuration_may_be_replaced_by_another_full_one(void **)
 {
     struct pair *pair = new_pair();
     struct conf_change change;
 
-    (void)unused;
     pair->before.node_count = pair->after.node_count = NODES_MAX;
     for (unsigned i = 0; i < NODES_MAX; i++) {
         (void)snprintf(pair->before.nodes[i].name, CONF_NAME_MAX, "n%u", i);
@@ -177,12 +174,11 @@ static void test_a_full_configuration_may_be_replaced_by_another_full_one(void *
     free(pair);
 }
 
-static void test_a_check_that_looks_at_something_else_is_another_one(void **unused)
+static void test_a_check_that_looks_at_something_else_is_another_one(void **)
 {
     struct pair *pair = new_pair();
     struct conf_change change;
 
-    (void)unused;
     pair->after.checks[0].interval_ns = 5;
     conf_change_find(&pair->reload, &change);
     assert_int_equal(change.checks, 0);
@@ -219,7 +215,7 @@ CHANGE(words, conf->words[5] = 'X')
 CHANGE(kind, conf->checks[0].kind = CONF_CHECK_PROCESS)
 CHANGE(status, conf->checks[0].status_max++)
 
-static void test_a_check_is_another_one_if_it_looks_at_something_else(void **unused)
+static void test_a_check_is_another_one_if_it_looks_at_something_else(void **)
 {
     static const struct {
         const char *what;
@@ -238,7 +234,6 @@ static void test_a_check_is_another_one_if_it_looks_at_something_else(void **unu
         {"the status that is wanted", change_status, false},
     };
 
-    (void)unused;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct pair *pair = new_pair();
 
@@ -249,12 +244,11 @@ static void test_a_check_is_another_one_if_it_looks_at_something_else(void **unu
     }
 }
 
-static void test_what_a_running_daemon_keeps_is_refused_by_its_name(void **unused)
+static void test_what_a_running_daemon_keeps_is_refused_by_its_name(void **)
 {
     struct pair *pair = new_pair();
     struct conf_error error;
 
-    (void)unused;
     assert_int_equal(conf_change_is_allowed(&pair->reload, &error), 0);
     set(pair->after.cluster, "d");
     refused(pair, "\"cluster\"");
@@ -290,12 +284,11 @@ static struct pair *new_quorum(void)
     return pair;
 }
 
-static void test_one_voter_at_a_time_and_no_longer_promises(void **unused)
+static void test_one_voter_at_a_time_and_no_longer_promises(void **)
 {
     struct pair *pair = new_pair();
     struct conf_error error;
 
-    (void)unused;
     set(pair->after.nodes[1].name, "x");
     assert_int_equal(conf_change_is_allowed(&pair->reload, &error), 0);
     free(pair);
@@ -332,11 +325,10 @@ static void test_one_voter_at_a_time_and_no_longer_promises(void **unused)
 }
 
 /* A node with the former file may hold it under the other name. */
-static void test_an_address_goes_from_no_vip_to_another_in_mode_quorum(void **unused)
+static void test_an_address_goes_from_no_vip_to_another_in_mode_quorum(void **)
 {
     struct pair *pair = new_quorum();
 
-    (void)unused;
     pair->after.vips[0].address_first = 1;
     pair->after.vips[1].address_first = 0;
     refused(pair, "10.0.1.0 moves from vip \"v0\" to vip \"v1\"");
@@ -352,11 +344,10 @@ static void test_an_address_goes_from_no_vip_to_another_in_mode_quorum(void **un
     free(pair);
 }
 
-static void test_an_index_beyond_its_bounds_is_not_sound(void **unused)
+static void test_an_index_beyond_its_bounds_is_not_sound(void **)
 {
     struct pair *pair = new_pair();
 
-    (void)unused;
     assert_true(conf_is_consistent(&pair->after));
     pair->after.vips[1].address_first = 2;
     assert_false(conf_is_consistent(&pair->after));

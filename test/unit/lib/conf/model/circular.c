@@ -27,9 +27,8 @@ static bool warns_of(const char *check)
     return is_found;
 }
 
-static void test_a_check_of_its_own_vip_gets_a_warning(void **unused)
+static void test_a_check_of_its_own_vip_gets_a_warning(void **)
 {
-    (void)unused;
     assert_true(warns_of("tcp = '192.168.4.3:80'"));
     assert_true(warns_of("tcp = '[fd00:0::3]:80'"));
     assert_true(warns_of("tcp = '[fd00::3]:80' vip = mate"));
@@ -41,9 +40,8 @@ static void test_a_check_of_its_own_vip_gets_a_warning(void **unused)
     assert_true(warns_of("exec = {'/usr/bin/dig', '@fd00::3', 'pi.hole'}"));
 }
 
-static void test_other_uses_of_a_vip_get_none(void **unused)
+static void test_other_uses_of_a_vip_get_none(void **)
 {
-    (void)unused;
     assert_false(warns_of("tcp = '192.168.4.30:80'"));
     assert_false(warns_of("tcp = '192.168.4.3:80' vip = six"));
     assert_false(warns_of("http = 'http://127.0.0.1/192.168.4.3'"));

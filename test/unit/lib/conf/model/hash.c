@@ -47,9 +47,8 @@ static void assert_shown(const char *one, const char *other, bool is_same)
     free(b);
 }
 
-static void test_what_is_local_or_order_does_not_count(void **state)
+static void test_what_is_local_or_order_does_not_count(void **)
 {
-    (void)state;
     static const char *const files[] = {
         BASE_X BASE_W BASE_V BASE_B BASE_A BASE_TOP,
         BASE_TOP "node a { address = {fd00::1, 10.0.0.1} priority = 1 }\n" BASE_B BASE_W
@@ -67,9 +66,8 @@ static void test_what_is_local_or_order_does_not_count(void **state)
     }
 }
 
-static void test_what_every_node_must_agree_on_counts(void **state)
+static void test_what_every_node_must_agree_on_counts(void **)
 {
-    (void)state;
     static const char *const files[] = {
         BASE_FILE,
         "cluster = d interval = 200ms\n" BASE_A BASE_B BASE_W BASE_V BASE_X,
@@ -104,18 +102,16 @@ static void test_what_every_node_must_agree_on_counts(void **state)
 
 /* What the kernel gets is one thing, what every node of every version reads in the file another
  * [SPEC D9]. */
-static void test_the_prefix_that_is_written_counts_as_it_always_did(void **state)
+static void test_the_prefix_that_is_written_counts_as_it_always_did(void **)
 {
-    (void)state;
     assert_int_equal(hash_of(BASE_FILE), 0xc0c07b8d);
     assert_int_equal(hash_of(BASE_TOP BASE_A BASE_B BASE_W BASE_V "vip x { address = "
                                                                   "10.0.0.9/24 }\n"),
                      0xa32e16bb);
 }
 
-static void test_addresses_of_a_vip_count_in_any_order(void **state)
+static void test_addresses_of_a_vip_count_in_any_order(void **)
 {
-    (void)state;
     static struct conf conf;
     read_good(GOOD "vip w { address = {10.0.0.1, fd00::1} }\n", &conf);
     uint32_t hash = conf_vip_addresses_hash(&conf, 1);

@@ -22,9 +22,8 @@
 #define NO_KEY \
     "not a valid key (expected 44 base64 characters, as printed by 'vipgossip keygen'); " COPY
 
-static int keys_clear(void **state)
+static int keys_clear(void **)
 {
-    (void)state;
     (void)unlink(KEY_FILE);
     (void)unlink(NODE_KEY);
     return 0;
@@ -46,9 +45,8 @@ static int read_key_file(const char *text, struct conf_keys *ret, struct conf_er
     return conf_keys_read(&conf, ret, error);
 }
 
-static void test_one_or_two_keys_are_read_in_order(void **state)
+static void test_one_or_two_keys_are_read_in_order(void **)
 {
-    (void)state;
     static const struct {
         const char *text;
         int count;
@@ -73,9 +71,8 @@ static void test_one_or_two_keys_are_read_in_order(void **state)
     }
 }
 
-static void test_what_is_no_key_is_refused_with_line(void **state)
+static void test_what_is_no_key_is_refused_with_line(void **)
 {
-    (void)state;
     static const struct {
         const char *text;
         const char *message;
@@ -101,18 +98,16 @@ static void test_what_is_no_key_is_refused_with_line(void **state)
     }
 }
 
-static void test_the_message_does_not_show_the_key(void **state)
+static void test_the_message_does_not_show_the_key(void **)
 {
-    (void)state;
     struct conf_keys keys;
     struct conf_error error;
     assert_int_equal(read_key_file("SECRETSECRETSECRET\n", &keys, &error), -1);
     assert_null(strstr(error.text, "SECRET"));
 }
 
-static void test_refused_keys_leave_the_result_untouched(void **state)
+static void test_refused_keys_leave_the_result_untouched(void **)
 {
-    (void)state;
     struct conf_keys keys, before;
     struct conf_error error;
     memset(&keys, 0x5a, sizeof(keys));
@@ -121,9 +116,8 @@ static void test_refused_keys_leave_the_result_untouched(void **state)
     assert_memory_equal(&keys, &before, sizeof(keys));
 }
 
-static void test_a_file_that_others_can_read_is_refused_with_the_remedy(void **state)
+static void test_a_file_that_others_can_read_is_refused_with_the_remedy(void **)
 {
-    (void)state;
     static const struct {
         mode_t mode;
         const char *message; /* nullptr: allowed */
@@ -152,9 +146,8 @@ static void test_a_file_that_others_can_read_is_refused_with_the_remedy(void **s
     }
 }
 
-static void test_secrets_of_docker_may_be_read_by_all(void **state)
+static void test_secrets_of_docker_may_be_read_by_all(void **)
 {
-    (void)state;
     assert_true(conf_key_path_is_secret("/run/secrets/vipgossip"));
     assert_true(conf_key_path_is_secret("/run/secrets/a/b"));
     assert_false(conf_key_path_is_secret("/run/secrets"));
@@ -164,9 +157,8 @@ static void test_secrets_of_docker_may_be_read_by_all(void **state)
     assert_false(conf_key_path_is_secret("/run/secrets/../../tmp/key"));
 }
 
-static void test_a_missing_file_is_refused_with_the_remedy(void **state)
+static void test_a_missing_file_is_refused_with_the_remedy(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_keys keys;
     struct conf_error error;
@@ -176,9 +168,8 @@ static void test_a_missing_file_is_refused_with_the_remedy(void **state)
                                     "generate the first key with: vipgossip keygen cluster.key");
 }
 
-static void test_what_is_no_file_of_text_is_refused(void **state)
+static void test_what_is_no_file_of_text_is_refused(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_keys keys;
     struct conf_error error;
@@ -206,9 +197,8 @@ static void test_what_is_no_file_of_text_is_refused(void **state)
                         "environment: VIPGOSSIP_KEY: encoded in UTF-16; save it as UTF-8");
 }
 
-static void test_the_key_of_the_environment_needs_no_file(void **state)
+static void test_the_key_of_the_environment_needs_no_file(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_keys keys;
     struct conf_error error;
@@ -223,9 +213,8 @@ static void test_the_key_of_the_environment_needs_no_file(void **state)
 #define WITH_NODE_KEY  GOOD "key_file = " KEY_FILE " node_key_file = " NODE_KEY "\n"
 #define NODE_C(public) "node c { address = 10.0.0.9 public_key = \"" public "\" }\n"
 
-static void test_a_node_key_belongs_to_the_public_key_of_this_node(void **state)
+static void test_a_node_key_belongs_to_the_public_key_of_this_node(void **)
 {
-    (void)state;
     static const struct {
         const char *text;
         int self; /* -1: not known yet */
@@ -262,9 +251,8 @@ static void test_a_node_key_belongs_to_the_public_key_of_this_node(void **state)
     }
 }
 
-static void test_a_node_key_file_is_looked_at_like_the_cluster_key(void **state)
+static void test_a_node_key_file_is_looked_at_like_the_cluster_key(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_keys keys;
     struct conf_error error;
@@ -286,9 +274,8 @@ static void test_a_node_key_file_is_looked_at_like_the_cluster_key(void **state)
     assert_non_null(strstr(error.text, "; restore the key from a backup"));
 }
 
-static void test_text_of_a_key_is_read_back(void **state)
+static void test_text_of_a_key_is_read_back(void **)
 {
-    (void)state;
     uint8_t key[KEY_BYTES], back[KEY_BYTES];
     char text[CONF_KEY_TEXT];
     for (int byte = 0; byte < 256; byte++) {

@@ -141,14 +141,13 @@ static void expect(const struct conf_keyword *key, const char *what, bool got, b
                  got ? "true" : "false");
 }
 
-static void test_a_change_of_each_key_has_the_effects_of_its_row(void **unused)
+static void test_a_change_of_each_key_has_the_effects_of_its_row(void **)
 {
     static const char interfaces[VIPS_MAX][16];
     static struct conf before, after;
     const struct conf_reload reload = {&before, &after, 0, interfaces, interfaces};
     struct conf_error error;
 
-    (void)unused;
     for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
         /* The default lease, which is hashed, follows from the top-level interval. */
         const bool is_hashed = key->hash != 0 || key == conf_keyword(CONF_SECTION_TOP, "interval");
@@ -165,11 +164,10 @@ static void test_a_change_of_each_key_has_the_effects_of_its_row(void **unused)
 }
 
 /* conf_set_defaults() ignores errors, so an invalid default would silently become zero. */
-static void test_each_default_is_valid(void **unused)
+static void test_each_default_is_valid(void **)
 {
     static struct conf conf;
 
-    (void)unused;
     read_good(GOOD "check k { http = http://h }\n", &conf);
     const void *const records[CONF_SECTION_COUNT] = {
         [CONF_SECTION_TOP] = &conf,
@@ -189,11 +187,10 @@ static void test_each_default_is_valid(void **unused)
 }
 
 /* A report redacts invalid files too, so it looks keys up by name alone. */
-static void test_keys_of_the_same_name_are_redacted_alike(void **unused)
+static void test_keys_of_the_same_name_are_redacted_alike(void **)
 {
     const unsigned mask = CONF_SHOW | CONF_SHOW_URL | CONF_SHOW_PROGRAM;
 
-    (void)unused;
     for (const struct conf_keyword *key = conf_keywords; key->name != nullptr; key++) {
         for (const struct conf_keyword *other = conf_keywords; other < key; other++) {
             if (strcmp(key->name, other->name) == 0)

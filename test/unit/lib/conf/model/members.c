@@ -29,9 +29,8 @@ static void assert_refused(const char *text, const char *expected)
         fail_msg("\"%s\" is not in: %s", expected, error.text);
 }
 
-static void a_cluster_is_open_with_join_or_without_addresses(void **state)
+static void a_cluster_is_open_with_join_or_without_addresses(void **)
 {
-    (void)state;
     read_good(CLUSTER VIP, &conf);
     assert_true(conf.is_open);
     assert_int_equal(conf.node_count, 0);
@@ -44,9 +43,8 @@ static void a_cluster_is_open_with_join_or_without_addresses(void **state)
     assert_string_equal(conf_word(&conf, &conf.join, 1), "lb.example.org");
 }
 
-static void only_an_open_cluster_leaves_a_tie_to_the_holder(void **state)
+static void only_an_open_cluster_leaves_a_tie_to_the_holder(void **)
 {
-    (void)state;
     read_good(CLUSTER VIP, &conf);
     assert_false(conf.vips[0].preempt_equal);
     read_good(CLUSTER VIP "node a { address = 192.168.4.1 }", &conf);
@@ -55,9 +53,8 @@ static void only_an_open_cluster_leaves_a_tie_to_the_holder(void **state)
     assert_false(conf.vips[0].preempt_equal);
 }
 
-static void a_node_that_joins_gets_the_settings_of_its_name(void **state)
+static void a_node_that_joins_gets_the_settings_of_its_name(void **)
 {
-    (void)state;
     read_good(CLUSTER "node b { priority = 200 }\nnode w { witness = yes }\n" VIP
                       "vip x { address = 192.168.4.4 nodes = {b, c} node c { priority = 9 } }",
               &conf);
@@ -78,9 +75,8 @@ static void assert_own_priorities(const char *name, unsigned first, unsigned sec
     assert_int_equal(conf.vips[1].priority[self], second);
 }
 
-static void the_most_specific_priority_counts(void **state)
+static void the_most_specific_priority_counts(void **)
 {
-    (void)state;
     read_good(CLUSTER "priority = 50\nnode b { priority = 100 }\nnode c {}\n" VIP
                       "vip x { address = 192.168.4.4 priority = 60 node c { priority = 9 } }",
               &conf);
@@ -93,9 +89,8 @@ static void the_most_specific_priority_counts(void **state)
     assert_int_equal(conf.vips[0].priority[1], 50);
 }
 
-static void neither_members_nor_priorities_change_the_hash(void **state)
+static void neither_members_nor_priorities_change_the_hash(void **)
 {
-    (void)state;
     read_good(CLUSTER VIP, &conf);
     const uint32_t hash = conf_hash(&conf);
     read_good(CLUSTER "priority = 5 join = seed node b { priority = 7 }\n" VIP, &conf);
@@ -105,9 +100,8 @@ static void neither_members_nor_priorities_change_the_hash(void **state)
     assert_int_not_equal(conf_hash(&conf), hash);
 }
 
-static void what_needs_a_closed_cluster_is_refused(void **state)
+static void what_needs_a_closed_cluster_is_refused(void **)
 {
-    (void)state;
     assert_refused(CLUSTER "vip v { address = 192.168.4.3 mode = quorum }",
                    ":2: vip: \"v\": mode quorum requires a closed cluster");
     assert_refused(CLUSTER VIP
@@ -139,10 +133,9 @@ static void addresses_and_a_key_in_the_environment_are_an_open_cluster(void **st
     (void)environment_clear(state);
 }
 
-static void keepalived_without_peers_is_an_open_cluster_of_its_router_id(void **state)
+static void keepalived_without_peers_is_an_open_cluster_of_its_router_id(void **)
 {
     struct conf_error error;
-    (void)state;
     (void)setenv("KEEPALIVED_VIRTUAL_IPS", "192.168.4.3", 1);
     (void)setenv("KEEPALIVED_ROUTER_ID", "51", 1);
     (void)setenv("VIPGOSSIP_KEY_FILE", "/run/secrets/key", 1);

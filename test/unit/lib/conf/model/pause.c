@@ -20,7 +20,7 @@ static void assert_contains(const char *text, const char *part)
     }
 }
 
-static void test_a_refusal_names_the_range_for_the_interval(void **unused)
+static void test_a_refusal_names_the_range_for_the_interval(void **)
 {
     static const char *const cases[][2] = {
         {GOOD "pause_tolerance = 139ms", ":5: pause_tolerance: 139ms is out of range"},
@@ -32,7 +32,6 @@ static void test_a_refusal_names_the_range_for_the_interval(void **unused)
     };
     struct conf_error error;
 
-    (void)unused;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         read_bad(cases[i][0], &error);
         assert_contains(error.text, cases[i][1]);
@@ -56,7 +55,7 @@ static void test_the_variable_sets_the_key_and_is_named_in_a_refusal(void **stat
     (void)environment_clear(state);
 }
 
-static void test_the_addresses_outlast_the_wait_of_the_standbys(void **unused)
+static void test_the_addresses_outlast_the_wait_of_the_standbys(void **)
 {
     static const struct {
         const char *text;
@@ -76,7 +75,6 @@ static void test_the_addresses_outlast_the_wait_of_the_standbys(void **unused)
         {WITH("pause_tolerance = 5s interval = 2s", "mode = quorum"), 2, 1000},
     };
 
-    (void)unused;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         read_good(cases[i].text, &conf);
         assert_int_equal(conf.vips[1].kernel_lease_s, cases[i].lease_s);
@@ -89,7 +87,7 @@ static void store_note(void *arg, const char *text)
     (void)snprintf(arg, NOTE_BYTES, "%s", text);
 }
 
-static void test_a_tolerance_without_effect_gets_a_warning(void **unused)
+static void test_a_tolerance_without_effect_gets_a_warning(void **)
 {
     static const char *const cases[][2] = {
         {WITH("pause_tolerance = 3s", "mode = quorum"), "lease and kernel_lease instead"},
@@ -101,7 +99,6 @@ static void test_a_tolerance_without_effect_gets_a_warning(void **unused)
         {WITH("", "mode = quorum"), "no warning"},
     };
 
-    (void)unused;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char note[NOTE_BYTES] = "no warning";
 

@@ -25,7 +25,7 @@ static void read_text(const char *text, struct conf *ret)
     assert_string_equal(error.text, "");
 }
 
-static void test_each_changed_key_is_named(void **unused)
+static void test_each_changed_key_is_named(void **)
 {
     static const char *const cases[][3] = {
         {NODES WEB "}\n" DB "}", NODES DB "}\n" WEB "}", "same nodes, VIPs and checks"},
@@ -54,7 +54,6 @@ static void test_each_changed_key_is_named(void **unused)
     struct conf_change change;
     char text[256];
 
-    (void)unused;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         read_text(cases[i][0], &before);
         read_text(cases[i][1], &after);

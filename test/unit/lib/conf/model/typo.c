@@ -28,7 +28,7 @@ static void collect(void *arg, const char *text)
     (void)snprintf((char *)arg + strlen(arg), 512, "%s\n", text);
 }
 
-static void test_a_port_may_follow_a_hash_sign(void **state)
+static void test_a_port_may_follow_a_hash_sign(void **)
 {
     static const char *const cases[][2] = {
         {DNS("127.0.0.1#5335"), "127.0.0.1:5335"},
@@ -43,14 +43,13 @@ static void test_a_port_may_follow_a_hash_sign(void **state)
         {DNS("127.0.0.1:5335#5353"), "127.0.0.1:5335"},
     };
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         read_good(cases[i][0], &conf);
         assert_string_equal(conf_word(&conf, &conf.checks[0].server, 0), cases[i][1]);
     }
 }
 
-static void test_what_would_be_misread_is_refused(void **state)
+static void test_what_would_be_misread_is_refused(void **)
 {
     static const char *const cases[][2] = {
         {GOOD "join = no", "f.conf:5: join: cannot be turned off"},
@@ -78,14 +77,13 @@ static void test_what_would_be_misread_is_refused(void **state)
          "would be the name of a group"},
     };
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         read_bad(cases[i][0], &error);
         assert_says(error.text, cases[i][1]);
     }
 }
 
-static void test_what_worked_as_meant_loads_with_a_note_if_it_is_doubtful(void **state)
+static void test_what_worked_as_meant_loads_with_a_note_if_it_is_doubtful(void **)
 {
     static const char *const cases[][2] = {
         {GOOD "join = yes", "\"yes\" is looked up as a host name"},
@@ -112,7 +110,6 @@ static void test_what_worked_as_meant_loads_with_a_note_if_it_is_doubtful(void *
         {GOOD "key_file = /var/lib/docker/volumes/" TOKEN "/key", ""},
     };
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         char notes[2048] = "";
 
@@ -124,7 +121,7 @@ static void test_what_worked_as_meant_loads_with_a_note_if_it_is_doubtful(void *
     }
 }
 
-static void test_a_docker_engine_may_be_behind_a_proxy(void **state)
+static void test_a_docker_engine_may_be_behind_a_proxy(void **)
 {
     static const char *const cases[][2] = {
         {"tcp://127.0.0.1:2375", "tcp://127.0.0.1:2375"},
@@ -138,7 +135,6 @@ static void test_a_docker_engine_may_be_behind_a_proxy(void **state)
     };
     char text[512];
 
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         (void)snprintf(text, sizeof(text),
                        GOOD
@@ -164,7 +160,7 @@ static void assert_no_part_of(const char *secret)
             fail_msg("a part of a secret is in: %s", error.text);
 }
 
-static void test_no_refusal_repeats_a_secret(void **state)
+static void test_no_refusal_repeats_a_secret(void **)
 {
     static const char *const secrets[] = {KEY, OTHER, TOKEN, (KEY "," OTHER)};
     static const char *const places[][2] = {
@@ -188,7 +184,6 @@ static void test_no_refusal_repeats_a_secret(void **state)
     };
     char text[512];
 
-    (void)state;
     for (size_t i = 0; i < COUNT(secrets) * COUNT(places); i++) {
         const char *const *place = places[i / COUNT(secrets)];
         const char *secret = secrets[i % COUNT(secrets)];

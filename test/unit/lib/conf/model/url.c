@@ -71,9 +71,8 @@ static bool parts_agree(CURLU *theirs, const struct conf_url *url)
            part_is(theirs, CURLUPART_FRAGMENT, path, path);
 }
 
-static void test_libcurl_finds_the_same_parts_in_a_url_that_loads_silently(void **state)
+static void test_libcurl_finds_the_same_parts_in_a_url_that_loads_silently(void **)
 {
-    (void)state;
     unsigned short seed[3] = {1, 2, 3};
     unsigned compared = 0;
 
@@ -96,9 +95,8 @@ static void test_libcurl_finds_the_same_parts_in_a_url_that_loads_silently(void 
     assert_true(compared > ROUNDS / 4);
 }
 
-static void test_a_doubtful_url_loads_with_a_warning_whose_remedy_ends_it(void **state)
+static void test_a_doubtful_url_loads_with_a_warning_whose_remedy_ends_it(void **)
 {
-    (void)state;
     static const struct {
         const char *url, *remedy, *corrected;
     } cases[] = {

@@ -17,11 +17,10 @@ static void read_check(const char *keys, struct conf *ret)
     assert_int_equal(ret->check_count, 1);
 }
 
-static void test_a_check_has_the_documented_defaults(void **state)
+static void test_a_check_has_the_documented_defaults(void **)
 {
     struct conf conf;
 
-    (void)state;
     read_check("tcp = \"127.0.0.1:80\"", &conf);
     assert_string_equal(conf.checks[0].name, "c");
     assert_int_equal(conf.checks[0].kind, CONF_CHECK_TCP);
@@ -39,12 +38,11 @@ static void test_a_check_has_the_documented_defaults(void **state)
     assert_false(conf_needs_checker(&conf));
 }
 
-static void test_program_and_arguments_are_kept_as_they_are(void **state)
+static void test_program_and_arguments_are_kept_as_they_are(void **)
 {
     struct conf conf;
     const struct conf_words *words = &conf.checks[0].target;
 
-    (void)state;
     read_check("exec = {\"/bin/echo\", \"a b\", \"\", \"$x\"} interval = 5s weight = -20 rise = 1 "
                "fall = 7 timeout = 1s vip = \"v\"",
                &conf);
@@ -60,12 +58,11 @@ static void test_program_and_arguments_are_kept_as_they_are(void **state)
     assert_int_equal(conf.checks[0].fall, 7);
 }
 
-static void test_only_a_program_that_is_alone_may_be_a_command_by_mistake(void **state)
+static void test_only_a_program_that_is_alone_may_be_a_command_by_mistake(void **)
 {
     struct conf conf;
     struct conf_error error;
 
-    (void)state;
     read_check("exec = {\"/opt/my check\",}", &conf);
     assert_string_equal(conf_word(&conf, &conf.checks[0].target, 0), "/opt/my check");
     read_check("exec = {\"/opt/my check\", \"-x\"}", &conf);
@@ -74,16 +71,15 @@ static void test_only_a_program_that_is_alone_may_be_a_command_by_mistake(void *
     assert_non_null(strstr(error.text, "exec = {\"/bin/check\", \"ARGUMENT\"}"));
 }
 
-static void test_a_socket_may_be_written_as_docker_does(void **state)
+static void test_a_socket_may_be_written_as_docker_does(void **)
 {
     struct conf conf;
 
-    (void)state;
     read_check("docker = unix:///run/docker.sock", &conf);
     assert_string_equal(conf_word(&conf, &conf.checks[0].target, 0), "/run/docker.sock");
 }
 
-static void test_host_and_port_are_taken_apart(void **state)
+static void test_host_and_port_are_taken_apart(void **)
 {
     static const struct {
         const char *text;
@@ -108,7 +104,6 @@ static void test_host_and_port_are_taken_apart(void **state)
         {"", nullptr, 0},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char host[CONF_HOST_MAX + 1] = "";
         uint16_t port = 0;
@@ -132,7 +127,7 @@ static void assert_check_refused(const char *keys, const char *message)
     assert_string_equal(error.text, expected);
 }
 
-static void test_what_is_wrong_with_a_check_is_said(void **state)
+static void test_what_is_wrong_with_a_check_is_said(void **)
 {
     static const struct {
         const char *keys;
@@ -185,12 +180,11 @@ static void test_what_is_wrong_with_a_check_is_said(void **state)
          "remove one of them"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_check_refused(cases[i].keys, cases[i].message);
 }
 
-static void test_holder_only_refuses_the_keys_that_contradict_it(void **state)
+static void test_holder_only_refuses_the_keys_that_contradict_it(void **)
 {
     static const struct {
         const char *keys;
@@ -212,18 +206,16 @@ static void test_holder_only_refuses_the_keys_that_contradict_it(void **state)
          "check: \"c\" has start_period, which applies only with holder_only = yes"},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_check_refused(cases[i].keys, cases[i].message);
 }
 
-static void test_checks_their_arguments_and_their_text_have_a_bound(void **state)
+static void test_checks_their_arguments_and_their_text_have_a_bound(void **)
 {
     struct conf_error error;
     char text[16384] = GOOD;
     size_t length = strlen(text);
 
-    (void)state;
     for (int i = 0; i <= CHECKS_MAX; i++)
         length += (size_t)snprintf(text + length, sizeof(text) - length,
                                    "check \"c%d\" { tcp = \"a:1\" }\n", i);
@@ -246,12 +238,11 @@ static void test_checks_their_arguments_and_their_text_have_a_bound(void **state
         "f.conf:5: exec: the checks and the hook together exceed the limit of 8192 bytes of text");
 }
 
-static void test_the_hook_is_a_program_with_arguments_and_a_timeout(void **state)
+static void test_the_hook_is_a_program_with_arguments_and_a_timeout(void **)
 {
     struct conf conf;
     struct conf_error error;
 
-    (void)state;
     read_good(GOOD "hook = {\"/bin/echo\", \"a b\"}\nhook_timeout = 3s\n", &conf);
     assert_int_equal(conf.hook.count, 2);
     assert_string_equal(conf_word(&conf, &conf.hook, 1), "a b");
@@ -263,7 +254,7 @@ static void test_the_hook_is_a_program_with_arguments_and_a_timeout(void **state
                         "shell or PATH, so list the full path first and then the arguments");
 }
 
-static void test_only_the_cloud_hook_puts_a_vip_into_a_cloud(void **state)
+static void test_only_the_cloud_hook_puts_a_vip_into_a_cloud(void **)
 {
     static const struct {
         const char *text;
@@ -279,14 +270,13 @@ static void test_only_the_cloud_hook_puts_a_vip_into_a_cloud(void **state)
     };
     struct conf conf;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         read_good(cases[i].text, &conf);
         assert_int_equal(conf_is_in_cloud(&conf, &conf.vips[0]), cases[i].is_in_cloud);
     }
 }
 
-static void test_the_default_timeout_is_1_s_at_every_interval(void **state)
+static void test_the_default_timeout_is_1_s_at_every_interval(void **)
 {
     static const struct {
         const char *text;
@@ -299,7 +289,6 @@ static void test_the_default_timeout_is_1_s_at_every_interval(void **state)
     };
     struct conf conf;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         read_good(cases[i].text, &conf);
         assert_int_equal(conf.checks[0].timeout_ns, cases[i].timeout_ms * NS_PER_MS);

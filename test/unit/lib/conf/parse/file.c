@@ -10,9 +10,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-static void test_every_key_left_out_has_its_default(void **state)
+static void test_every_key_left_out_has_its_default(void **)
 {
-    (void)state;
     static struct conf conf;
     read_good(GOOD, &conf);
     assert_string_equal(conf.cluster, "swarm");
@@ -51,9 +50,8 @@ static void test_every_key_left_out_has_its_default(void **state)
     assert_int_equal(vip->priority[1], 100);
 }
 
-static void test_every_key_is_read(void **state)
+static void test_every_key_is_read(void **)
 {
-    (void)state;
     static struct conf conf;
     read_good("cluster = \"c.1\"\nkey_file = \"/k\"\nnode_key_file = \"/n\"\nport = 7113\n"
               "interval = \"1s\"\ncontrol_socket = \"/s\"\nstate_dir = \"/d\"\nfail_open = "
@@ -109,9 +107,8 @@ static void test_every_key_is_read(void **state)
     assert_address(&conf.addresses[vip->address_first + 1], "fd00::9/128");
 }
 
-static void test_addresses_of_each_vip_lie_together(void **state)
+static void test_addresses_of_each_vip_lie_together(void **)
 {
-    (void)state;
     static struct conf conf;
     read_good(GOOD
               "vip \"w\" { address = {10.0.0.1, 10.0.0.2} }\nvip \"x\" { address = 10.0.0.3 }\n",
@@ -123,9 +120,8 @@ static void test_addresses_of_each_vip_lie_together(void **state)
     assert_int_equal(conf.vips[2].address_count, 1);
 }
 
-static void test_a_witness_is_no_candidate(void **state)
+static void test_a_witness_is_no_candidate(void **)
 {
-    (void)state;
     static struct conf conf;
     read_good("cluster = c\nnode a { address = 10.0.0.1 witness = true }\n"
               "node b { address = 10.0.0.2 }\nvip v { address = 10.0.0.9 }\n",
@@ -133,9 +129,8 @@ static void test_a_witness_is_no_candidate(void **state)
     assert_int_equal(conf.vips[0].candidates, 2);
 }
 
-static void test_forms_that_a_person_may_write_are_read_alike(void **state)
+static void test_forms_that_a_person_may_write_are_read_alike(void **)
 {
-    (void)state;
     static const char *const files[] = {
         GOOD,
         "# comment\ncluster = swarm // comment\nnode a { address = {192.168.4.1,} priority = "
@@ -165,17 +160,15 @@ static void test_forms_that_a_person_may_write_are_read_alike(void **state)
     unsetenv("VG_TEST_CLUSTER");
 }
 
-static void test_dollar_and_escape_in_single_quotes_are_plain(void **state)
+static void test_dollar_and_escape_in_single_quotes_are_plain(void **)
 {
-    (void)state;
     static struct conf conf;
     read_good(GOOD "key_file = '/k ${HOME}\\'\\\\'\n", &conf);
     assert_string_equal(conf.key_file, "/k ${HOME}'\\");
 }
 
-static void test_slashes_within_a_value_begin_no_comment(void **state)
+static void test_slashes_within_a_value_begin_no_comment(void **)
 {
-    (void)state;
     static struct conf conf;
     read_good(GOOD "key_file = /etc//vipgossip/key// # the key\n"
                    "check web { http = http://127.0.0.1:8080//health }//end\n"
@@ -188,9 +181,8 @@ static void test_slashes_within_a_value_begin_no_comment(void **state)
     assert_int_equal(conf.interval_ns, 1000000000);
 }
 
-static void test_a_file_may_be_a_pipe(void **state)
+static void test_a_file_may_be_a_pipe(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     char path[32];
@@ -205,9 +197,8 @@ static void test_a_file_may_be_a_pipe(void **state)
     assert_int_equal(close(ends[0]), 0);
 }
 
-static void test_self_is_the_option_then_the_environment(void **state)
+static void test_self_is_the_option_then_the_environment(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     file_write(FILE_NAME, GOOD, strlen(GOOD));
@@ -227,9 +218,8 @@ static void test_self_is_the_option_then_the_environment(void **state)
                         "f.conf: -n: \"c\" is not a configured node; the nodes are: a, b");
 }
 
-static void test_with_a_file_only_the_node_of_the_environment_counts(void **state)
+static void test_with_a_file_only_the_node_of_the_environment_counts(void **)
 {
-    (void)state;
     static struct conf conf;
     setenv("VIPGOSSIP_PORT", "1", 1);
     setenv("VIPGOSSIP_PRIORITY", "7", 1);
@@ -258,9 +248,8 @@ static const char *large_file(int nodes, int vips, int each)
     return text;
 }
 
-static void test_bounds_of_the_cluster_hold_at_both_ends(void **state)
+static void test_bounds_of_the_cluster_hold_at_both_ends(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     read_good(large_file(64, 32, 31), &conf);
@@ -278,9 +267,8 @@ static void test_bounds_of_the_cluster_hold_at_both_ends(void **state)
                                     "limit is 1000 for all VIPs together");
 }
 
-static void test_a_node_has_at_most_four_paths(void **state)
+static void test_a_node_has_at_most_four_paths(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     read_good(GOOD "node c { address = {10.0.0.1, 10.0.0.2, fd00::1, fd00::2} }", &conf);
@@ -290,9 +278,8 @@ static void test_a_node_has_at_most_four_paths(void **state)
         error.text, "f.conf:5: address: too many addresses at fd00::3; the limit is 4 per node");
 }
 
-static void test_the_example_file_is_right(void **state)
+static void test_the_example_file_is_right(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     if (conf_read_file(VG_SOURCE_DIR "/vipgossip.conf.example", nullptr, &conf, &error) != 0)
@@ -308,9 +295,8 @@ static void note_append(void *arg, const char *text)
     strcat(strcat(all, text), "\n");
 }
 
-static void test_notes_say_what_was_not_checked_and_what_is_unwise(void **state)
+static void test_notes_say_what_was_not_checked_and_what_is_unwise(void **)
 {
-    (void)state;
     static struct conf conf;
     char notes[4096] = "";
     read_good(GOOD "node_key_file = \"/n\"\n"
@@ -329,9 +315,8 @@ static void test_notes_say_what_was_not_checked_and_what_is_unwise(void **state)
         "processes of the daemon are killed\n");
 }
 
-static void test_only_mode_quorum_waits_for_a_service_and_a_note_names_the_limits(void **state)
+static void test_only_mode_quorum_waits_for_a_service_and_a_note_names_the_limits(void **)
 {
-    (void)state;
     static struct conf conf;
     char notes[4096] = "";
     read_good(GOOD "vip \"w\" { address = 192.168.4.9 service = a.service }\n"
@@ -349,9 +334,8 @@ static void test_only_mode_quorum_waits_for_a_service_and_a_note_names_the_limit
     assert_non_null(strstr(notes, "vip \"y\": with service_stop_timeout = \"0s\""));
 }
 
-static void test_a_lease_fits_the_interval_in_mode_quorum(void **state)
+static void test_a_lease_fits_the_interval_in_mode_quorum(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     read_good(GOOD "vip \"w\" { address = 192.168.4.9 mode = quorum lease = \"600ms\" }\n", &conf);
@@ -365,9 +349,8 @@ static void test_a_lease_fits_the_interval_in_mode_quorum(void **state)
                         "x interval (600ms) to 10s, and the default is 4 x interval");
 }
 
-static void test_notes_say_what_weakens_the_promise_of_mode_quorum(void **state)
+static void test_notes_say_what_weakens_the_promise_of_mode_quorum(void **)
 {
-    (void)state;
     static const struct {
         const char *keys;
         const char *note; /* nullptr: none of the lease */
@@ -416,7 +399,7 @@ static void test_notes_say_what_weakens_the_promise_of_mode_quorum(void **state)
     }
 }
 
-static void test_a_kernel_lease_that_outlives_systemds_patience_is_noted(void **state)
+static void test_a_kernel_lease_that_outlives_systemds_patience_is_noted(void **)
 {
     static const struct {
         const char *lease;
@@ -426,7 +409,6 @@ static void test_a_kernel_lease_that_outlives_systemds_patience_is_noted(void **
                  {"15s", "set TimeoutStopSec=16s and WatchdogSec=32s"},
                  {"1m", "kernel_lease = \"60s\" exceeds"}};
 
-    (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         static struct conf conf;
         char notes[4096] = "";
@@ -444,9 +426,8 @@ static void test_a_kernel_lease_that_outlives_systemds_patience_is_noted(void **
     }
 }
 
-static void test_notes_say_who_can_still_be_spoken_for(void **state)
+static void test_notes_say_who_can_still_be_spoken_for(void **)
 {
-    (void)state;
     static struct conf conf;
     char notes[4096] = "";
     read_good(GOOD "node c { address = 192.168.4.9\n"
@@ -457,9 +438,8 @@ static void test_notes_say_who_can_still_be_spoken_for(void **state)
                                   "key can impersonate the others\n"));
 }
 
-static void test_a_long_list_of_nodes_is_cut_in_the_message(void **state)
+static void test_a_long_list_of_nodes_is_cut_in_the_message(void **)
 {
-    (void)state;
     static struct conf conf;
     struct conf_error error;
     const char *text = large_file(64, 1, 1);
@@ -472,9 +452,8 @@ static void test_a_long_list_of_nodes_is_cut_in_the_message(void **state)
     assert_string_equal(error.text + strlen(error.text) - 3, "...");
 }
 
-static void test_an_address_equals_another_whatever_its_prefix(void **state)
+static void test_an_address_equals_another_whatever_its_prefix(void **)
 {
-    (void)state;
     struct conf_address a = {AF_INET, 32, {10, 0, 0, 1}};
     struct conf_address b = {AF_INET, 24, {10, 0, 0, 1}};
     struct conf_address c = {AF_INET6, 128, {10, 0, 0, 1}};
@@ -485,9 +464,8 @@ static void test_an_address_equals_another_whatever_its_prefix(void **state)
     assert_string_equal(conf_address_text(&b, true, text), "10.0.0.1/24");
 }
 
-static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **state)
+static void test_a_check_of_a_unit_that_follows_the_vip_is_noted(void **)
 {
-    (void)state;
     static const struct {
         const char *check;
         bool is_noted;

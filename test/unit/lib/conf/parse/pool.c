@@ -13,7 +13,7 @@
 #define RANGE(text)  POOL("address = \"" text "\"")
 #define KEY_VARIABLE "VIPGOSSIP_KEY=AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA="
 
-static void test_each_address_becomes_a_vip_with_the_settings_of_the_pool(void **state)
+static void test_each_address_becomes_a_vip_with_the_settings_of_the_pool(void **)
 {
     static const char *const addresses[][2] = {
         {"10.0.0.254", "10.0.0.254/16"},  {"10.0.0.255", "10.0.0.255/16"},
@@ -22,7 +22,6 @@ static void test_each_address_becomes_a_vip_with_the_settings_of_the_pool(void *
     };
     static struct conf conf;
 
-    (void)state;
     read_good(POOL("interface = eth1 node b { priority = 7 } preempt = no address = "
                    "{\"10.0.0.254 - 10.0.1.0/16, 10.0.9.9\", FD00:0::FFFF-fd00::1:0}") GOOD,
               &conf);
@@ -45,12 +44,11 @@ static void test_each_address_becomes_a_vip_with_the_settings_of_the_pool(void *
     assert_true(conf_is_consistent(&conf));
 }
 
-static void test_a_pool_alone_is_a_configuration_that_needs_docker(void **state)
+static void test_a_pool_alone_is_a_configuration_that_needs_docker(void **)
 {
     static struct conf conf;
     char text[CONF_CLIENT_TEXT];
 
-    (void)state;
     read_good("cluster = c\n" RANGE("10.0.0.1-10.0.0.32"), &conf);
     assert_int_equal(conf_pool_vips(&conf), UINT32_MAX);
     assert_true(conf_needs_checker(&conf));
@@ -62,7 +60,7 @@ static void test_a_pool_alone_is_a_configuration_that_needs_docker(void **state)
     assert_string_equal(conf_client_socket(&conf, 0), "");
 }
 
-static void test_each_mistake_is_refused_with_its_cause(void **state)
+static void test_each_mistake_is_refused_with_its_cause(void **)
 {
     static const char *const rows[][2] = {
         {GOOD RANGE("10.0.0.9-10.0.0.1"), "is reversed; write 10.0.0.1-10.0.0.9"},
@@ -100,7 +98,6 @@ static void test_each_mistake_is_refused_with_its_cause(void **state)
     };
     struct conf_error error;
 
-    (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         read_bad(rows[i][0], &error);
         if (strstr(error.text, rows[i][1]) == nullptr)
@@ -108,11 +105,10 @@ static void test_each_mistake_is_refused_with_its_cause(void **state)
     }
 }
 
-static void test_a_check_of_a_service_applies_to_a_pool_only_if_it_is_meant_for_it(void **state)
+static void test_a_check_of_a_service_applies_to_a_pool_only_if_it_is_meant_for_it(void **)
 {
     static struct conf conf;
 
-    (void)state;
     read_good(GOOD RANGE("10.0.0.1-10.0.0.2") "check a { container = proxy }\n"
                                               "check b { docker = /s }\n"
                                               "check c { tcp = h:1 vip = lan }\n"
@@ -182,11 +178,10 @@ static uint32_t hash_of(const char *text)
     return conf_hash(&conf);
 }
 
-static void test_the_hash_covers_which_addresses_are_in_a_pool(void **state)
+static void test_the_hash_covers_which_addresses_are_in_a_pool(void **)
 {
     const uint32_t hash = hash_of(GOOD RANGE("10.0.0.1-10.0.0.2"));
 
-    (void)state;
     assert_int_equal(hash, hash_of(GOOD "pool x { address = {10.0.0.2, 10.0.0.1} }"));
     assert_int_not_equal(hash,
                          hash_of(GOOD RANGE("10.0.0.1") "vip 10.0.0.2 { address = 10.0.0.2 }"));
@@ -212,11 +207,10 @@ static uint32_t reload(struct conf *conf, const char *text)
     return change.vips;
 }
 
-static void test_a_reload_touches_only_the_addresses_that_come_or_go(void **state)
+static void test_a_reload_touches_only_the_addresses_that_come_or_go(void **)
 {
     static struct conf conf;
 
-    (void)state;
     read_good(GOOD, &conf);
     assert_int_equal(reload(&conf, GOOD RANGE("10.0.0.5-10.0.0.6")), 0x6);
     assert_int_equal(reload(&conf, GOOD RANGE("10.0.0.4-10.0.0.6")), 0x8);
@@ -232,12 +226,11 @@ static void count_note(void *arg, const char *text)
     *(int *)arg += strstr(text, "pool \"lan\": with kernel_lease") != nullptr;
 }
 
-static void test_a_pool_gets_each_note_once(void **state)
+static void test_a_pool_gets_each_note_once(void **)
 {
     static struct conf conf;
     int count = 0;
 
-    (void)state;
     read_good(GOOD POOL("address = 10.0.0.1-10.0.0.9 kernel_lease = off"), &conf);
     conf_notes(&conf, count_note, &count);
     assert_int_equal(count, 1);

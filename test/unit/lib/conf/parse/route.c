@@ -18,7 +18,7 @@ static const char *file_of(const char *more, const char *routes)
     return text;
 }
 
-static void test_a_route_is_written_as_ip_route_and_keepalived_write_it(void **state)
+static void test_a_route_is_written_as_ip_route_and_keepalived_write_it(void **)
 {
     static const struct {
         const char *written;
@@ -41,7 +41,6 @@ static void test_a_route_is_written_as_ip_route_and_keepalived_write_it(void **s
          "2001:db8::3/128", 0, false},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++) {
         char quoted[128];
         char text[CONF_ROUTE_TEXT];
@@ -59,18 +58,17 @@ static void test_a_route_is_written_as_ip_route_and_keepalived_write_it(void **s
     }
 }
 
-static void test_the_routes_of_a_source_lead_out_from_it(void **state)
+static void test_the_routes_of_a_source_lead_out_from_it(void **)
 {
     struct conf conf;
 
-    (void)state;
     read_good(file_of("source = yes", "\"default\", \"2001:db8:9::/48 via fe80::9\""), &conf);
     assert_true(conf.vips[0].source);
     assert_address(&conf.routes[0].source, "192.168.4.3/32");
     assert_address(&conf.routes[1].source, "2001:db8::3/128");
 }
 
-static void test_a_route_that_cannot_be_is_refused_with_the_reason(void **state)
+static void test_a_route_that_cannot_be_is_refused_with_the_reason(void **)
 {
     static const struct {
         const char *routes;
@@ -95,7 +93,6 @@ static void test_a_route_that_cannot_be_is_refused_with_the_reason(void **state)
          "there are two routes to 0.0.0.0/0 with the same metric; "},
     };
 
-    (void)state;
     for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++) {
         struct conf_error error;
 
@@ -106,14 +103,13 @@ static void test_a_route_that_cannot_be_is_refused_with_the_reason(void **state)
     }
 }
 
-static void test_no_more_routes_than_there_is_room_for(void **state)
+static void test_no_more_routes_than_there_is_room_for(void **)
 {
     char routes[CONF_ROUTES_MAX * 16 + 32] = "";
     static char text[sizeof(routes) + 512];
     struct conf_error error;
     struct conf conf;
 
-    (void)state;
     for (int i = 0; i <= CONF_ROUTES_MAX; i++) {
         const size_t length = strlen(routes);
 

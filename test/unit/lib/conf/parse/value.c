@@ -52,9 +52,8 @@ static void assert_values(const char *before, const char *after, const struct va
 #define NO_UNICAST " is not a unicast MAC address; try one that begins with 02"
 #define NO_NAME    " is not a valid name; expected 1 to 63 letters, digits and . _ : -"
 
-static void test_top_keys_at_both_ends(void **state)
+static void test_top_keys_at_both_ends(void **)
 {
-    (void)state;
     static const struct value values[] = {
         {"port", "1", nullptr},
         {"port", "65535", nullptr},
@@ -106,9 +105,8 @@ static void test_top_keys_at_both_ends(void **state)
     ASSERT_VALUES(GOOD, "\n", values);
 }
 
-static void test_node_keys_at_both_ends(void **state)
+static void test_node_keys_at_both_ends(void **)
 {
-    (void)state;
     static const struct value values[] = {
         {"priority", "1", nullptr},
         {"priority", "255", nullptr},
@@ -127,9 +125,8 @@ static void test_node_keys_at_both_ends(void **state)
     ASSERT_VALUES(GOOD "node \"c\" { address = 192.168.4.9 ", " }\n", values);
 }
 
-static void test_addresses_of_nodes(void **state)
+static void test_addresses_of_nodes(void **)
 {
-    (void)state;
     static const struct value values[] = {
         {"address", "10.0.0.1", nullptr},
         {"address", "127.0.0.1", nullptr},
@@ -152,9 +149,8 @@ static void test_addresses_of_nodes(void **state)
     ASSERT_VALUES(GOOD "node \"c\" { ", " }\n", values);
 }
 
-static void test_what_is_no_address_is_refused(void **state)
+static void test_what_is_no_address_is_refused(void **)
 {
-    (void)state;
 #define NO_ADDRESS \
     " is not an IP address; expected IPv4 such as 192.168.4.3 or IPv6 such as 2001:db8::3"
     static const struct value values[] = {
@@ -179,9 +175,8 @@ static void test_what_is_no_address_is_refused(void **state)
     ASSERT_VALUES(GOOD "vip \"w\" { ", " }\n", values);
 }
 
-static void test_addresses_of_vips(void **state)
+static void test_addresses_of_vips(void **)
 {
-    (void)state;
 #define EDGE " is the network or broadcast address of its subnet; use a host address"
     static const struct value values[] = {
         {"address", "10.0.0.1/1", nullptr},
@@ -220,9 +215,8 @@ static void test_addresses_of_vips(void **state)
     ASSERT_VALUES(GOOD "vip \"w\" { ", " }\n", values);
 }
 
-static void test_vip_keys_at_both_ends(void **state)
+static void test_vip_keys_at_both_ends(void **)
 {
-    (void)state;
 #define NO_INTERFACE " is not an interface name; expected 1 to 15 bytes without spaces, / or :"
     static const struct value values[] = {
         {"interface", "e", nullptr},
@@ -283,9 +277,8 @@ static void test_vip_keys_at_both_ends(void **state)
     ASSERT_VALUES(GOOD "vip \"w\" { address = 192.168.4.9 ", " }\n", values);
 }
 
-static void test_priority_on_a_vip_at_both_ends(void **state)
+static void test_priority_on_a_vip_at_both_ends(void **)
 {
-    (void)state;
     static const struct value values[] = {
         {"priority", "1", nullptr},
         {"priority", "255", nullptr},
@@ -295,9 +288,8 @@ static void test_priority_on_a_vip_at_both_ends(void **state)
     ASSERT_VALUES(GOOD "vip \"w\" { address = 192.168.4.9 node \"b\" { ", " } }\n", values);
 }
 
-static void test_names_at_both_ends(void **state)
+static void test_names_at_both_ends(void **)
 {
-    (void)state;
     static const struct {
         const char *name;
         bool is_good;

@@ -50,16 +50,14 @@ static bool accepts_file(const char *content)
     return result;
 }
 
-static void test_unusual_urls_are_accepted(void **state)
+static void test_unusual_urls_are_accepted(void **)
 {
-    (void)state;
     assert_true(accepts("webhook = 'HTTP://me:p%40w@[fe80::1%25eth0]:8080?a=b#c'"));
     assert_true(accepts("webhook = 'https://bücher.example/relay?to=https://a.example/b'"));
 }
 
-static void test_a_mistake_is_refused_without_the_url(void **state)
+static void test_a_mistake_is_refused_without_the_url(void **)
 {
-    (void)state;
     static const char *const lines[] = {
         "webhook = 'https://'",
         "webhook = 'https:///k3x9'",
@@ -96,9 +94,8 @@ static void test_a_mistake_is_refused_without_the_url(void **state)
             fail_msg("%s: %s", lines[i], error.text);
 }
 
-static void test_a_file_holds_exactly_one_url(void **state)
+static void test_a_file_holds_exactly_one_url(void **)
 {
-    (void)state;
     assert_true(accepts_file("\xef\xbb\xbf" URL "\r\n"));
     assert_string_equal(conf_word(&conf, &conf.webhook, 0), URL);
     assert_false(accepts_file(""));
@@ -108,9 +105,8 @@ static void test_a_file_holds_exactly_one_url(void **state)
     assert_int_not_equal(conf.webhook_file_errno, 0);
 }
 
-static void test_a_file_may_have_what_a_key_file_may_have(void **state)
+static void test_a_file_may_have_what_a_key_file_may_have(void **)
 {
-    (void)state;
     static const char *const contents[] = {
         "# the team's channel\n" URL "\n",
         "\"" URL "\"\r\n",
@@ -131,9 +127,8 @@ static void test_a_file_may_have_what_a_key_file_may_have(void **state)
     assert_false(accepts_file(cut_off));
 }
 
-static void test_only_the_shipped_script_with_a_url_becomes_the_webhook(void **state)
+static void test_only_the_shipped_script_with_a_url_becomes_the_webhook(void **)
 {
-    (void)state;
     assert_true(accepts("hook = {'" HOOKS "/webhook', '" URL "'}"));
     assert_int_equal(conf.hook.count, 0);
     assert_string_equal(conf_word(&conf, &conf.webhook, 0), URL);

@@ -8,6 +8,8 @@ add_compile_options(
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wlogical-op -Wduplicated-cond -Wduplicated-branches -Wjump-misses-init
                       -Wtrampolines -Walloca)
+  # Messages between the processes are structs, whose padding would otherwise be old stack.
+  add_compile_options(-fzero-init-padding-bits=all)
 elseif(CMAKE_C_COMPILER_ID MATCHES "Clang")
   add_compile_options(-Wthread-safety -Wcomma -Wassign-enum)
 endif()

@@ -35,8 +35,8 @@ static void change_record(struct core *core, const struct core_reload *reload)
     core->record.config = core->config.config;
     core->record.interval_ms = (uint32_t)(core->config.interval_ns / NS_PER_MS);
     core->draft = core->record;
-    core->beat.far = 0;                      /* slots may have changed */
-    core->beat.signed_at = (struct mono){0}; /* a changed record needs a new seq [SPEC R11] */
+    core->beat.far = 0;                     /* slots may have changed */
+    core->beat.signed_at = (struct mono){}; /* a changed record needs a new seq [SPEC R11] */
 }
 
 /* Announces new addresses once they are probed [SPEC R88]. Also announces after a node has been

@@ -65,7 +65,7 @@ struct silence {
 
 static struct silence find_silence(const struct core *core)
 {
-    struct silence ret = {0};
+    struct silence ret = {};
     EACH_BIT (node, core->nodes & ~members_live(core)) {
         const struct member *member = &core->members[node];
         if (member->state != MEMBER_LEFT && !members_port_is_closed(member) &&
@@ -463,7 +463,7 @@ static struct mono find_update_end(const struct verdict_state *state, const stru
                                    struct mono now)
 {
     if (finding->cause != CAUSE_NO_ROLE || !finding->is_intended)
-        return (struct mono){0};
+        return (struct mono){};
     return state->value == VERDICT_SERVED ? mono_add(now, UPDATE_NS) : state->update_ends;
 }
 

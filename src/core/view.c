@@ -251,7 +251,7 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
     uint64_t others = members_live(core) & ~(holder == NODE_NONE ? 0 : BIT(holder));
     const uint32_t owner = tenancy_owner(core, vip, 0);
     const uint64_t cut_off = verify_results(core, vip).unverified | reach_cut_off_nodes(core, vip);
-    struct standby_view ret = {0};
+    struct standby_view ret = {};
     EACH_BIT (node, others & core->config.vips[vip].candidates) {
         const struct record_vip *entry = members_entry(core, node, vip);
         if (entry == nullptr ||

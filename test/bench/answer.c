@@ -61,8 +61,8 @@ static bool reply(const struct server *server, int fd)
 {
     char line[LINE_BYTES];
     char client[INET6_ADDRSTRLEN] = "";
-    struct sockaddr_in6 peer = {0};
-    struct sockaddr_in6 own = {0};
+    struct sockaddr_in6 peer = {};
+    struct sockaddr_in6 own = {};
     socklen_t size = sizeof peer;
 
     if (recvfrom(fd, line, sizeof line, 0, (struct sockaddr *)&peer, &size) <= 0) {

@@ -105,7 +105,7 @@ static int open_sender(const char *source, const char *target, uint16_t port)
 /* Sends up to `count` from `at` on. How many were taken; one that the kernel refuses counts too. */
 static unsigned send_some(int fd, const struct corpus *corpus, unsigned at, unsigned count)
 {
-    struct mmsghdr messages[BATCH] = {0};
+    struct mmsghdr messages[BATCH] = {};
     unsigned planned = 0;
     int taken;
 
@@ -165,7 +165,7 @@ static void sink(uint16_t port)
 {
     static uint8_t buffers[SINK_BATCH][SINK_BYTES];
     struct iovec parts[SINK_BATCH];
-    struct mmsghdr messages[SINK_BATCH] = {0};
+    struct mmsghdr messages[SINK_BATCH] = {};
     const struct sockaddr_in local = {.sin_family = AF_INET, .sin_port = htons(port)};
     const int bytes = 1024 * 1024;
     struct pollfd fds[2] = {{.fd = STDIN_FILENO, .events = POLLIN}, {.events = POLLIN}};

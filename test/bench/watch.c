@@ -105,7 +105,7 @@ static int subscribe(char *const *names, int count)
 
 static void print_address(int64_t at_ns, const char *name, const struct nlmsghdr *header)
 {
-    struct nlattr *attributes[IFA_MAX + 1] = {0};
+    struct nlattr *attributes[IFA_MAX + 1] = {};
     struct ifaddrmsg message;
     struct ifa_cacheinfo cache = {.ifa_valid = VALID_FOREVER};
     const struct nlattr *address;

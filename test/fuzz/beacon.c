@@ -44,7 +44,7 @@ static uint64_t step(enum discovery_event_type type)
     }
     convert_members(&discovery, &members);
     MUST(conf_members_are_valid(&members));
-    MUST(discovery_beacon(&discovery, &call, &(unsigned){0}, &beacon));
+    MUST(discovery_beacon(&discovery, &call, &(unsigned){}, &beacon));
     return beacon.nonce;
 }
 

@@ -38,7 +38,7 @@ static void check_conf(struct notes *notes, const char *text)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
-    struct arena arena = {0};
+    struct arena arena = {};
     struct notes notes = {.arena = &arena};
     struct containers all = {.notes = &notes, .place = {"-", 0}};
     /* Outside the arena, so that AddressSanitizer sees a read beyond the end. */

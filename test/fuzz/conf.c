@@ -34,7 +34,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     static struct file file;
     static struct conf *conf;
-    struct conf_error error = {0};
+    struct conf_error error = {};
     if (conf == nullptr) {
         conf = malloc(sizeof(*conf));
         MUST(conf != nullptr);

@@ -64,7 +64,7 @@ static void derive(struct containers *containers, const struct conf *conf,
                             .mistakes = &mistakes,
                             .probe = probe};
     json_t *services = docker_parse(reply->json, reply->length);
-    struct outage outages[VIPS_MAX] = {0};
+    struct outage outages[VIPS_MAX] = {};
     struct tenancy tenancy;
 
     outages_note_services(outages, conf, survey.vips, services);

@@ -72,7 +72,7 @@ static void on_request(void *arg, const struct control_request *request, struct 
 static void prepare(struct lab *lab)
 {
     struct conf *conf = &lab->engine.conf;
-    struct conf_keys keys = {0};
+    struct conf_keys keys = {};
     struct keyring_config keyring;
     (void)snprintf(conf->cluster, sizeof(conf->cluster), "fuzz");
     conf->interval_ns = 100 * NS_PER_MS;

@@ -342,5 +342,5 @@ void core_guard_votes_reconfigure(struct core_guard *guard, const struct core_co
     }
     for (uint8_t node = 0; node < NODES_MAX; node++)
         if ((reload->nodes >> node & 1) != 0)
-            guard->peers[node] = (struct core_guard_peer){0};
+            guard->peers[node] = (struct core_guard_peer){};
 }

@@ -44,7 +44,7 @@ static void set_all(const char *text, size_t length)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     static struct conf *conf;
-    struct conf_error error = {0};
+    struct conf_error error = {};
     struct conf_keys keys;
     if (conf == nullptr)
         conf = malloc(sizeof(*conf));

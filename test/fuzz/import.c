@@ -51,7 +51,7 @@ static void check_notes(const struct output *output)
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 {
     const int fd = memfd_create("import", MFD_CLOEXEC);
-    struct output out = {0}, err = {0};
+    struct output out = {}, err = {};
 
     (void)unsetenv("VIPGOSSIP_NODE");
     MUST(fd >= 0 && write(fd, bytes, length) == (ssize_t)length && lseek(fd, 0, SEEK_SET) == 0);

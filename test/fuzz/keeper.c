@@ -210,7 +210,7 @@ static void send_will(struct lab *lab)
 static void send_bytes(struct lab *lab)
 {
     const struct input part = input_take(&lab->input, input_u8(&lab->input) % 64U);
-    struct ipc_message message = {0};
+    struct ipc_message message = {};
     if (part.left == 0 || lab->asked_count == ANSWERS)
         return;
     memcpy(&message, part.bytes, part.left < sizeof(message) ? part.left : sizeof(message));

@@ -180,7 +180,7 @@ static const char *cut_word(char **text)
 bool scenario_parse_action(struct scenario *scenario, const struct scenario_action *table,
                            char *text, struct scenario_step *ret)
 {
-    *ret = (struct scenario_step){0};
+    *ret = (struct scenario_step){};
     if (!split(scenario, text, ret)) {
         return false;
     }
@@ -189,7 +189,7 @@ bool scenario_parse_action(struct scenario *scenario, const struct scenario_acti
 
 bool scenario_parse_step(struct scenario *scenario, char *text, struct scenario_step *ret)
 {
-    *ret = (struct scenario_step){0};
+    *ret = (struct scenario_step){};
     if (strcmp(cut_word(&text), "at") != 0 || !parse_span(cut_word(&text), &ret->at_ns)) {
         return refuse(scenario, "the step does not begin with \"at TIME\"");
     }

@@ -40,7 +40,7 @@ QUORUM_UNITS = {
         "split votes last for twelve requests": {"core/holding/claim.c": [(
             "are_votes_split(core, vip) ?", "false ?")]},
         "who has granted after all stays refused": {"core/quorum/lease.c": [(
-            "    lease->refused[voter] = (struct mono){0};\n", "")]},
+            "    lease->refused[voter] = (struct mono){};\n", "")]},
         "who asks the wire wakes all the time": {"core/quorum/candidate.c": [(
             " &&\n                 mono_reached(core->now, arbiter->probe_next)", "")]},
         "who has granted is asked again": {"core/quorum/candidate.c": [(
@@ -66,7 +66,7 @@ QUORUM_UNITS = {
             "    __builtin_memset(lease->former_granted, 0, sizeof lease->former_granted);\n",
             "")]},
         "a shorter lease begins when the longer one ends": {"core/quorum/lease.c": [(
-            "    lease->until = (struct mono){0}; /*", "    /*")]},
+            "    lease->until = (struct mono){}; /*", "    /*")]},
         "who is not heard claims": {"core/holding/own.c": [(
             " && core->members[node].hears_me", "")]},
         "who hears through others alone claims": {"core/holding/own.c": [(
@@ -95,7 +95,7 @@ QUORUM_UNITS = {
             "    return lease_sent_of(lease, core->nodes, LEASE_MAJORITY(core->size));")]},
         "a majority of the former set is enough while it changes": {"core/quorum/electorate.c": [(
             "        mono_min(lease_sent_of(lease, core->nodes, LEASE_MAJORITY(core->size)),",
-            "        mono_max((struct mono){0},")]},
+            "        mono_max((struct mono){},")]},
         "who is settled counts nobody that lags": {"core/quorum/electorate.c": [(
             "    return voters->changing ? both : mono_max(own, both);",
             "    return voters->changing ? both : own;")]},

@@ -185,7 +185,7 @@ static void report_swarm(struct scenario *scenario, uint8_t node, const struct s
 
 static void run_no_swarm(struct scenario *scenario, const struct scenario_step *step)
 {
-    report_swarm(scenario, scenario_node(step, 0), &(struct swarm_report){0});
+    report_swarm(scenario, scenario_node(step, 0), &(struct swarm_report){});
 }
 
 static void run_worker(struct scenario *scenario, const struct scenario_step *step)

@@ -191,7 +191,7 @@ static int refuse(const char *why)
 static int run(struct call *call)
 {
     const int64_t timeout_ms = number_leading(getenv_or_empty("HOOK_TIMEOUT_MS"), 10);
-    struct move moves[CONF_ADDRESSES_MAX] = {0};
+    struct move moves[CONF_ADDRESSES_MAX] = {};
     const size_t count = parse_addresses(getenv_or_empty("VIPGOSSIP_ADDRESSES"), moves);
 
     if (count == 0 || timeout_ms <= 0 || timeout_ms > INT32_MAX)
@@ -213,7 +213,7 @@ int main(int argc, char **argv)
     const char *event = getenv_or_empty("VIPGOSSIP_EVENT");
     struct call call = {.vip = getenv_or_empty("VIPGOSSIP_VIP"),
                         .socket = getenv_or_empty("HOOK_SOCKET")};
-    struct arguments arguments = {0};
+    struct arguments arguments = {};
     const char *mistake = parse_arguments(argc, argv, &call, &arguments);
 
     if (arguments.help || event[0] == '\0') {

@@ -211,7 +211,7 @@ static int read_packet(struct capture *capture, size_t length, struct captured *
 
 int capture_pcapng_next(struct capture *capture, struct captured *ret)
 {
-    struct block block = {0};
+    struct block block = {};
     int result;
 
     while ((result = read_block(capture, &block)) == 1) {

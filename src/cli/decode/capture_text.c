@@ -238,7 +238,7 @@ static bool starts_datagram(const struct capture *capture, const struct hex_line
 
 int capture_hex_next(struct capture *capture, struct captured *ret)
 {
-    struct hex_line place = {0};
+    struct hex_line place = {};
     int character;
 
     memmove(capture->packet, capture->packet + capture->returned,

@@ -324,7 +324,7 @@ static int decode_each(struct decoder *decoder)
 static int decode_file(struct decoder *decoder, FILE *file, uint16_t port)
 {
     struct capture *capture = &decoder->capture;
-    struct output unpacked = {0};
+    struct output unpacked = {};
     int result = capture_open(capture, file, port);
 
     if (capture->decompressor != nullptr && lseek(fileno(file), 0, SEEK_SET) == 0)

@@ -138,7 +138,7 @@ static int try_socket(const char *path, long *ret_pid)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    struct ucred peer = {0};
+    struct ucred peer = {};
     socklen_t size = sizeof(peer);
     int result = 0;
 
@@ -380,7 +380,7 @@ static void print_text(const struct doctor *doctor, const struct doctor_line *li
 {
     const enum doctor_result worst = worst_of(lines);
     const bool coloured = colour_is_wanted(out);
-    unsigned counts[DOCTOR_RESULT_COUNT] = {0};
+    unsigned counts[DOCTOR_RESULT_COUNT] = {};
     bool any = false;
 
     for (size_t i = 0; i < CHECK_COUNT; i++) {
@@ -456,7 +456,7 @@ static void print_errors(const struct doctor_line *line, FILE *err)
 bool doctor_accept_programs(const struct conf *conf, struct snapshot *status, FILE *err)
 {
     struct doctor *doctor = calloc(1, sizeof(*doctor));
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     if (doctor == nullptr)
         return CLI_FAIL(false, err, "out of memory");

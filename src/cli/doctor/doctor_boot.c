@@ -29,7 +29,7 @@ static struct wait find_wait(const struct doctor *doctor, const char *name)
 {
     const struct unit unit = doctor_show_unit(doctor, name);
     const bool is_queued = unit_has_job(&unit) && !unit_is_up(&unit);
-    struct wait ret = {0};
+    struct wait ret = {};
     struct unit_word before;
 
     EACH_UNIT_WORD (before, is_queued ? unit_get(&unit, "After") : "") {

@@ -124,7 +124,7 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
     const bool in_text = conf->key_text[0] != '\0';
     const char *unreadable = find_unreadable_secret(doctor);
     struct conf_keys keys;
-    struct conf_error error = {0};
+    struct conf_error error = {};
 
     if (unreadable != nullptr) {
         doctor_say(line, DOCTOR_SKIP, "no permission to read %s", unreadable);
@@ -151,7 +151,7 @@ void doctor_key(const struct doctor *doctor, struct doctor_line *line)
 /* Lists the addresses of this host, other than those of lo. */
 static void list_host_addresses(const struct doctor *doctor, char ret[static LIST_BYTES])
 {
-    struct conf_address addresses[LOCAL_MAX] = {{0}};
+    struct conf_address addresses[LOCAL_MAX] = {};
     size_t count = 0;
 
     EACH_HOST_ADDRESS (own, doctor)

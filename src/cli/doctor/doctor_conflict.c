@@ -233,7 +233,7 @@ struct proxy_samples doctor_proxy_samples(const struct doctor *doctor,
 {
     const struct local_route *route =
         local_find_route(vip, doctor->host.routes, doctor->host.route_count);
-    struct proxy_samples ret = {0};
+    struct proxy_samples ret = {};
 
     /* A host with several VIPs in a row must not be taken for a proxy. */
     if (route != nullptr)

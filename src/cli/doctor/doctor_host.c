@@ -232,7 +232,7 @@ void doctor_each_interface(const struct doctor *doctor, int family, struct docto
                            doctor_visit_interface *visit)
 {
     const struct conf *conf = &doctor->conf;
-    struct snapshot_list visited = {0};
+    struct snapshot_list visited = {};
 
     EACH_CONF_VIP (vip, doctor)
         for (unsigned j = 0; j < vip->address_count; j++) {

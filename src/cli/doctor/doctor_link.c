@@ -50,7 +50,7 @@ static const struct kernel_link *find_master(const struct host *host,
  * or else "". */
 static struct advice_text format_route_command(const struct kernel_link *link, const char *to)
 {
-    struct conf_address gateway = {0};
+    struct conf_address gateway = {};
     struct netlink netlink;
 
     if (netlink_open(&netlink, NETLINK_ROUTE) == 0)

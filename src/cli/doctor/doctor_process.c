@@ -21,9 +21,8 @@
 /* Lists the options of vipgossipd that take a value. */
 static bool find_argument(const struct doctor *doctor, long pid, char *path, size_t size)
 {
-    static const struct option names[] = {{"config", required_argument, nullptr, 'c'},
-                                          {"node", required_argument, nullptr, 'n'},
-                                          {0}};
+    static const struct option names[] = {
+        {"config", required_argument, nullptr, 'c'}, {"node", required_argument, nullptr, 'n'}, {}};
     struct command_line line;
     const char *value = "";
     int letter;
@@ -66,7 +65,7 @@ static void note_lowest(void *arg, long pid, const char *name)
 
 static struct search find_named(const struct doctor *doctor, const char *const *names)
 {
-    struct search search = {0};
+    struct search search = {};
 
     running_each_process(doctor->root, names, note_lowest, &search);
     return search;

@@ -357,7 +357,7 @@ static void note_wrong_port(struct doctor *doctor, const uint8_t *packet, size_t
 static void receive(struct session *session, enum listener listener)
 {
     uint8_t packet[PACKET_BYTES];
-    struct sockaddr_ll from = {0};
+    struct sockaddr_ll from = {};
     socklen_t size = sizeof(from);
     const ssize_t length = recvfrom(session->fds[listener].fd, packet, sizeof(packet), MSG_DONTWAIT,
                                     (struct sockaddr *)&from, &size);

@@ -110,7 +110,7 @@ static struct value value_of(const struct ruleset_packet *packet, const json_t *
         return (struct value){.word = packet->source.family == AF_INET ? "ipv4" : "ipv6"};
     if (fnmatch("[io]if", meta, 0) == 0 || fnmatch("[io]ifname", meta, 0) == 0)
         return (struct value){.word = packet->interface};
-    return (struct value){0};
+    return (struct value){};
 }
 
 /* Compares like memcmp(); an address that cannot be parsed, or of another family, is greater. */
@@ -128,7 +128,7 @@ static bool has_address(const json_t *right, const struct conf_address *address)
 {
     const json_t *prefix = json_object_get(right, "prefix");
     const json_t *range = json_object_get(right, "range");
-    struct local_route network = {0};
+    struct local_route network = {};
 
     if (range != nullptr)
         return compare_address(json_array_get(range, 0), address) <= 0 &&

@@ -96,7 +96,7 @@ static void wait_for_program(const struct follower *follower, const struct notif
                              struct launch_process *program)
 {
     FILE *err = follower->invocation->streams.err;
-    struct launch_end end = {0};
+    struct launch_end end = {};
 
     if (!launch_reap(program, TIMEOUT_S * 1000, &end)) {
         cli_error(err, "%s %s: killed after a timeout of %d s", notified->state, notified->vip,

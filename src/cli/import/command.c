@@ -215,7 +215,7 @@ static bool is_not_configuration(struct plan *plan, const char *file, const char
 /* Sets reading->own for a file on the command line. Returns false if that is ambiguous. */
 static bool find_reader(struct reading *reading, const struct import_file *file)
 {
-    reading->own = (struct daemon){0};
+    reading->own = (struct daemon){};
     return file->stream != nullptr ||
            own_file_find_reader(file->name,
                                 reading->count == 1 || local_is_keepalived_path(file->name),
@@ -403,7 +403,7 @@ static enum import_result finish(struct plan *plan, FILE *out, FILE *err)
 static enum import_result convert(const struct import_file *files, size_t count,
                                   const struct daemon *own, const struct cli_streams *streams)
 {
-    struct arena arena = {0};
+    struct arena arena = {};
     struct notes notes = {.arena = &arena};
     struct plan *plan = calloc(1, sizeof(*plan));
     enum import_result ret = IMPORT_FAILED;
@@ -443,7 +443,7 @@ static enum import_result import_own_file(const struct cli_streams *streams)
 int import_command(const struct invocation *invocation)
 {
     const struct cli_streams *streams = &invocation->streams;
-    struct import_file files[OPERANDS_MAX] = {0};
+    struct import_file files[OPERANDS_MAX] = {};
 
     if (invocation->operand_count == 0)
         return (int)import_own_file(streams);

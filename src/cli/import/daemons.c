@@ -138,7 +138,7 @@ static void parse_options(int count, char **words, struct daemon_options *ret)
                                           {"vrrp", no_argument, nullptr, 'P'},
                                           {"check", no_argument, nullptr, 'C'},
                                           {"dont-release-vrrp", no_argument, nullptr, 'V'},
-                                          {0}};
+                                          {}};
     bool has_vrrp = false;
     bool has_check = false;
     int letter;
@@ -160,7 +160,7 @@ static void parse_options(int count, char **words, struct daemon_options *ret)
  * with. */
 void daemons_read_options(const char *root, long pid, struct daemon_options *ret)
 {
-    struct arena arena = {0};
+    struct arena arena = {};
     struct command_line line;
     char directory[PATH_MAX] = "";
 
@@ -169,7 +169,7 @@ void daemons_read_options(const char *root, long pid, struct daemon_options *ret
     const char *program =
         line.text[0] == '/' ? arena_format(&arena, "%s%s", root, line.text) : nullptr;
 
-    *ret = (struct daemon_options){0};
+    *ret = (struct daemon_options){};
     (void)snprintf(ret->root, sizeof(ret->root), "%s", running_find_root(root, pid).text);
     (void)snprintf(ret->id, sizeof(ret->id), "%s", local_name(&arena));
     parse_options(line.count, line.words, ret);

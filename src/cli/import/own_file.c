@@ -50,7 +50,7 @@ static void consider(void *arg, const struct daemon *daemon)
 /* Without a running keepalived, leaves the defaults of the installed one in `choice->best`. */
 static void choose(struct choice *choice)
 {
-    *choice->best = (struct daemon){0};
+    *choice->best = (struct daemon){};
     daemons_read_options("", 0, &choice->best->options);
     daemons_visit(consider, choice);
 }

@@ -48,9 +48,9 @@ static void add_host(struct survey *survey, const struct host *host, const struc
 
 struct survey survey_keepalived(const struct daemon_options *options, const struct conf *conf)
 {
-    struct arena arena = {0};
+    struct arena arena = {};
     struct notes notes = {.arena = &arena};
-    struct survey ret = {0};
+    struct survey ret = {};
     struct expand expand;
 
     expand_init(&expand, &notes, options->id);

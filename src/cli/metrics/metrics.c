@@ -46,7 +46,7 @@ static const struct family daemon_families[] = {
     {"mute", "1 if the last heartbeat could not be sent to any node.", FACT(top, mute), UNIT_PLAIN},
     {"isolated", "1 if this node hears no other, and the fault may be its own.",
      FACT(top, isolated), UNIT_PLAIN},
-    {0},
+    {},
 };
 
 static const struct family vip_families[] = {
@@ -86,7 +86,7 @@ static const struct family vip_families[] = {
     {"vip_flapping", "1 while the VIP fails again and again.", FACT(vip, flapping), UNIT_PLAIN},
     {"vip_foreign_removals", "Times that an address was restored after another program removed it.",
      FACT(vip, foreign_removals), UNIT_TOTAL},
-    {0},
+    {},
 };
 
 static const struct family node_families[] = {
@@ -106,14 +106,14 @@ static const struct family node_families[] = {
      FACT(node, config), UNIT_DIFFERS},
     {"node_wrong_macs", "Packets in the node's name that failed authentication.",
      FACT(node, mac_failures), UNIT_TOTAL},
-    {0},
+    {},
 };
 
 static const struct family check_families[] = {
     {"check_ok", "1 if the check passes, after rise and fall.", FACT(check, ok), UNIT_PLAIN},
     {"check_heard_seconds", "Time since the last result of the check.", FACT(check, heard_ms),
      UNIT_MS},
-    {0},
+    {},
 };
 
 static const struct family counter_families[] = {
@@ -134,7 +134,7 @@ static const struct family counter_families[] = {
      COUNTER(lateness_max_us), UNIT_US},
     {"conflicts", "Times that a host outside the cluster began to use a VIP.", COUNTER(conflicts),
      UNIT_TOTAL},
-    {0},
+    {},
 };
 
 enum type {
@@ -172,7 +172,7 @@ struct label {
 };
 
 /* A list of labels, which ends at the first one without a name. */
-#define LABELS(...) ((const struct label[]){__VA_ARGS__, {0}})
+#define LABELS(...) ((const struct label[]){__VA_ARGS__, {}})
 
 /* Begins a family, to which the following samples belong. */
 static void print_head(struct text *text, const char *name, enum type type, const char *help)
@@ -327,7 +327,7 @@ static void print_vip_families(struct text *text, const struct snapshot *facts)
 /* Prints the number of addresses in each pool: all, or only the free ones. */
 static void print_pool_sizes(const struct text *text, const struct snapshot *facts, bool only_free)
 {
-    struct snapshot_list pools = {0};
+    struct snapshot_list pools = {};
 
     EACH_CONFIGURED_VIP (first, facts) {
         size_t count = 0;
@@ -361,7 +361,7 @@ static void print_status(struct text *text, enum status status)
 {
     print_head(text, "status", TYPE_GAUGE,
                "Exit code of vipgossip status: 0 OK, 1 WARNING, 2 CRITICAL.");
-    print_sample(text, status, LABELS({0}));
+    print_sample(text, status, LABELS({}));
 }
 
 static void print_daemon(struct text *text, const struct snapshot *facts)

@@ -176,7 +176,7 @@ static struct advice_text advise_disabling(const struct unit *service)
 static struct advice_text advise_stopping(long pid)
 {
     struct unit_word name;
-    const struct unit service = find_service(pid, &name) ? unit_show(name.text) : (struct unit){0};
+    const struct unit service = find_service(pid, &name) ? unit_show(name.text) : (struct unit){};
     const struct advice_text ret =
         unit_is_up(&service) && is_main_process(&service, pid)
             ? advise_disabling(&service)

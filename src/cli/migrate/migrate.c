@@ -109,7 +109,7 @@ static bool install_key(const struct migration *self)
  */
 static bool accept_checks(const struct migration *self)
 {
-    int leads[VIPS_MAX] = {0};
+    int leads[VIPS_MAX] = {};
 
     for (unsigned i = 0; i < self->conf.vip_count; i++) {
         int64_t own = 0;

@@ -108,7 +108,7 @@ static void send_request(int fd, const struct target *target)
 static bool stays_unanswered(const struct conf *conf, int fd, struct pollfd listeners[static 2],
                              int64_t wait_ms)
 {
-    struct targets targets = {0};
+    struct targets targets = {};
     bool ret = true;
 
     for (unsigned turn = 0; ret && (turn <= wait_ms / SPACING_MS || turn < targets.count); turn++) {

@@ -65,9 +65,9 @@ int listen_open(const union endpoint *endpoint)
 
 void listen_describe(int fd, char text[static LISTEN_TEXT_MAX])
 {
-    union endpoint endpoint = {0};
+    union endpoint endpoint = {};
     socklen_t length = sizeof(endpoint);
-    struct conf_address address = {0};
+    struct conf_address address = {};
 
     (void)getsockname(fd, &endpoint.any, &length);
     (void)endpoint_read(&endpoint.any, &address);

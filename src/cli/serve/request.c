@@ -67,7 +67,7 @@ static void add_aliases(struct request_names *names, const char *host)
 
 void request_names_find(struct request_names *ret)
 {
-    struct __res_state resolver = {0};
+    struct __res_state resolver = {};
     char host[256] = "";
 
     if (gethostname(host, sizeof(host) - 1) != 0 || host[0] == '\0')

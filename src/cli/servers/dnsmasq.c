@@ -280,7 +280,7 @@ static void review_labels(const struct server *server, const struct targets *tar
 
 static void review_dns(const struct server *server)
 {
-    struct targets targets = {0};
+    struct targets targets = {};
 
     find_targets(server->review, &targets);
     review_labels(server, &targets);

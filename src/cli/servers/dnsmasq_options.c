@@ -99,7 +99,7 @@ static void parse_ipv6_range(const struct fields *fields, unsigned next, struct 
 static void add_range(struct reader *reader, const struct fields *fields)
 {
     struct dnsmasq_options *options = reader->options;
-    struct dnsmasq_range range = {0};
+    struct dnsmasq_range range = {};
     unsigned first = 0;
 
     /* Tags precede the first address. */
@@ -235,7 +235,7 @@ static const struct known_option *find_option(const char *name, char letter)
 
 static void apply_option(struct reader *reader, const struct known_option *option, char *value)
 {
-    struct fields fields = {0};
+    struct fields fields = {};
 
     while (value != nullptr && fields.count < FIELDS_MAX)
         fields.all[fields.count++] = trim(strsep(&value, ","));
@@ -322,7 +322,7 @@ void dnsmasq_options_read_process(const char *root, long pid, const char *name,
                             .root = running_find_root(root, pid),
                             .directory = running_path(root, pid, "cwd")};
 
-    *ret = (struct dnsmasq_options){0};
+    *ret = (struct dnsmasq_options){};
     read_command_line(&reader, root, pid);
     if (!reader.has_conf_file)
         queue_file(&reader, default_file(&reader, name));
@@ -336,7 +336,7 @@ void dnsmasq_options_read_installed(const char *root, struct dnsmasq_options *re
         4, {"/etc/dnsmasq.d", ".dpkg-dist", ".dpkg-old", ".dpkg-new"}};
     struct reader reader = {.options = ret};
 
-    *ret = (struct dnsmasq_options){0};
+    *ret = (struct dnsmasq_options){};
     (void)snprintf(reader.root.text, sizeof(reader.root.text), "%s", root);
     reader.directory = reader.root;
     queue_file(&reader, DEFAULT_FILE);

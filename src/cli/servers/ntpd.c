@@ -42,7 +42,7 @@ static void note_socket(void *arg, const struct udp_socket *socket)
  * BusyBox has another program of that name. chrony has only one socket per family. */
 static bool listens_per_address(const char *root, uint8_t family)
 {
-    struct sockets sockets = {0};
+    struct sockets sockets = {};
 
     (void)running_each_socket(root, family, note_socket, &sockets);
     return sockets.has_loopback && sockets.has_external;
@@ -74,7 +74,7 @@ struct renewals {
 
 static struct renewals find_renewals(const struct review *review)
 {
-    struct renewals ret = {0};
+    struct renewals ret = {};
 
     EACH_BIT (slot, review->vips) {
         const struct conf_vip *vip = &review->conf->vips[slot];

@@ -9,7 +9,7 @@
 
 struct output output_filter(const char *const arguments[], int input, int errors)
 {
-    struct output ret = {0};
+    struct output ret = {};
     int ends[2];
 
     if (pipe2(ends, O_CLOEXEC) < 0)

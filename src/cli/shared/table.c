@@ -110,7 +110,7 @@ void table_fit(struct table *table, size_t room, const char *const optional[])
 
 void table_print(const struct table *table, bool coloured, FILE *out)
 {
-    size_t widths[TABLE_COLUMNS_MAX] = {0};
+    size_t widths[TABLE_COLUMNS_MAX] = {};
 
     for (size_t column = 0; column < table->columns; column++)
         widths[column] = column_width(table, column);
@@ -142,7 +142,7 @@ void table_deinit(struct table *table)
 size_t wrap_columns(FILE *out)
 {
     const char *set = getenv("COLUMNS");
-    struct winsize size = {0};
+    struct winsize size = {};
     size_t columns = set != nullptr ? (size_t)number_leading(set, 10) : 0;
 
     if (columns == 0 && ioctl(fileno(out), TIOCGWINSZ, &size) == 0)

@@ -26,7 +26,7 @@ struct unit unit_show_with(const char *systemctl, const char *name)
 
     if (!output_close(output) || size <= 0) {
         free(text);
-        return (struct unit){0};
+        return (struct unit){};
     }
     for (ssize_t i = 0; i < size; i++)
         if (text[i] == '\n')

@@ -494,7 +494,7 @@ static void print_with_perfdata(const struct snapshot *facts, const struct probl
 static int show(const char *socket, const struct style *style, FILE *err)
 {
     struct client_error error;
-    struct advice_footnote footnote = {0};
+    struct advice_footnote footnote = {};
     struct problems problems;
     int code = STATUS_UNKNOWN;
 

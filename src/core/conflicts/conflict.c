@@ -240,7 +240,7 @@ static void yield_to_occupant(struct core *core, uint8_t vip, uint8_t node)
     if (!is_recent(core->now, conflict->announced, ANNOUNCED_NS) &&
         !(core->config.vips[vip].hides_announcer && is_new))
         return;
-    conflict->announced = (struct mono){0};
+    conflict->announced = (struct mono){};
     claim_answered(core, vip, macs_for_vip(core, node, vip));
     vip_remove_addresses(core, vip);
     vip_fault(core, vip, REASON_ADDRESS_USED, 0);
@@ -328,7 +328,7 @@ static void forget_conflict(struct core *core, uint8_t vip)
     report_conflict(core, vip, false);
     conflict->mac = MAC_NONE;
     conflict->count = 0;
-    conflict->seen = (struct mono){0};
+    conflict->seen = (struct mono){};
     conflict->vetting.has_failed = false;
 }
 
@@ -345,7 +345,7 @@ void conflict_freed(struct core *core, uint8_t vip)
 void conflict_migrated(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
-        core->conflicts[vip].occupied = (struct mono){0};
+        core->conflicts[vip].occupied = (struct mono){};
 }
 
 /* Is this a stale report of a host that has since released the VIP? [SPEC R83] */
@@ -555,7 +555,7 @@ void conflict_reload(struct core *core, const struct core_reload *reload)
     core->link_turns.urgent = 0;
     core->link_first = 0;
     EACH_BIT (node, reload->nodes)
-        core->links[node] = (struct link_report){0};
+        core->links[node] = (struct link_report){};
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++)
         if ((reload->vips & BIT(vip)) != 0)
             forget_vip(core, vip);

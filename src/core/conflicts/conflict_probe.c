@@ -78,7 +78,7 @@ static bool is_gone(const struct core *core, struct conflict *conflict)
     if (conflict->probe.replies)
         return true;
     if (conflict->released_mac == conflict->mac) { /* it may just ignore probes */
-        conflict->probe.next = (struct mono){0};
+        conflict->probe.next = (struct mono){};
         return false;
     }
     return conflict->seen.ns != 0 || mono_elapsed(core->now, conflict->last) >= PEER_REPORT_NS;

@@ -71,7 +71,7 @@ static void test_links_if_due(struct discovery *discovery)
 {
     struct discovery_absence *absence = &discovery->absence;
     if (!has_missing_member(discovery)) {
-        absence->test_next = (struct mono){0};
+        absence->test_next = (struct mono){};
         return;
     }
     /* A sign of life, or another missing member, ends the slow pace. */
@@ -123,7 +123,7 @@ static bool step_self_test(struct discovery *discovery)
         return true;
     if (test->probes == SELF_TEST_PROBES_MAX) {
         restart_timeouts(discovery);
-        *test = (struct discovery_self_test){0};
+        *test = (struct discovery_self_test){};
         return false;
     }
     if (test->probes++ == 0)
@@ -141,7 +141,7 @@ void absence_step(struct discovery *discovery)
         return;
     const bool must_test = roster_is_alone(discovery) && has_timeout(discovery);
     if (!must_test || step_self_test(discovery)) {
-        discovery->absence.self_test = (struct discovery_self_test){0};
+        discovery->absence.self_test = (struct discovery_self_test){};
         for (int i = discovery->peer_count - 1; i >= 0; i--)
             if (has_timed_out(discovery, i))
                 roster_forget(discovery, i, NOTICE_FORGOT_GONE);

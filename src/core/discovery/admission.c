@@ -263,7 +263,7 @@ void admission_expire(struct discovery *discovery)
     if (!discovery->yields)
         expire_refusal(discovery, &discovery->refusal);
     else if (mono_elapsed(discovery->now, discovery->refusal.last) > REFUSAL_LIFE_NS)
-        discovery->refusal.name_user = (struct ip_address){0}; /* the name's owner is down */
+        discovery->refusal.name_user = (struct ip_address){}; /* the name's owner is down */
     for (unsigned i = 0; i < DISCOVERY_REFUSED_MAX; i++)
         expire_refusal(discovery, &discovery->refused[i]);
 }

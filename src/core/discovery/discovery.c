@@ -276,7 +276,7 @@ static void request_members(struct discovery *discovery, bool is_configured)
     const bool asks = !is_configured && mono_reached(discovery->now, due);
     discovery->actions->wants_members = asks;
     if (is_configured)
-        discovery->wants_next = (struct mono){0};
+        discovery->wants_next = (struct mono){};
     else
         discovery->wants_next = asks ? mono_add(discovery->now, RETRY_NS) : due;
 }
@@ -286,7 +286,7 @@ void discovery_step(struct discovery *discovery, const struct discovery_event *e
 {
     ASSERT(!mono_before(event->now, discovery->now));
     ret->send_count = ret->notice_count = 0;
-    ret->event = (struct event){.type = EVENT_DISCOVERY, .discovery = {0}};
+    ret->event = (struct event){.type = EVENT_DISCOVERY, .discovery = {}};
     discovery->actions = ret;
     discovery->now = event->now;
     handle_event(discovery, event);

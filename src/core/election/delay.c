@@ -40,7 +40,7 @@ static bool is_pending(const struct core *core, struct mono end)
 static struct mono after_boot(const struct core *core, uint64_t span_ns)
 {
     const struct mono booted = core->config.booted;
-    return booted.ns != 0 && span_ns != 0 ? mono_add(booted, span_ns) : (struct mono){0};
+    return booted.ns != 0 && span_ns != 0 ? mono_add(booted, span_ns) : (struct mono){};
 }
 
 static struct mono first_minute_ends(const struct core *core, uint8_t vip)
@@ -186,10 +186,10 @@ struct mono delay_listening_ends(const struct core *core, uint8_t vip)
     const bool may_have_peers = core->size > 1 || core->config.is_open;
     if (!core->phases.is_booting || !may_have_peers || core->config.pause_tolerance_ns == 0 ||
         lease_is_used(core))
-        return (struct mono){0};
+        return (struct mono){};
     const uint64_t span_ns = core->config.pause_tolerance_ns + NS_PER_S;
     const struct mono claims_at = core->delays[vip].claims_at;
-    struct mono ret = {0};
+    struct mono ret = {};
     if (!core->peer_heard)
         ret = mono_add(mono_max(core->started_at, core->arbiters[vip].vip_hello.since), span_ns);
     if (claims_at.ns == 0 || is_pending(core, claims_at) ||
@@ -226,7 +226,7 @@ struct record_delay delay_record_field(const struct core *core, uint8_t vip,
                                        const struct group_fitness *group)
 {
     const struct delay_finding finding = delay_find(core, vip, group);
-    struct record_delay ret = {0};
+    struct record_delay ret = {};
     if (is_noticeable(core, vip, group, &finding)) {
         ret.kind = (uint8_t)finding.kind;
         ret.seconds = (uint16_t)((mono_elapsed(finding.until, core->now) - 1) / NS_PER_S + 1);
@@ -303,7 +303,7 @@ void delay_step(struct core *core)
         delay->met_warm_holder |= holder != NODE_NONE && !is_cold(core, vip, holder);
         if (is_pending(core, booted_ends(core, vip)) &&
             (core->takes[vip].is_own || are_others_drained(core, vip)))
-            delay->claims_at = (struct mono){0};
+            delay->claims_at = (struct mono){};
     }
 }
 
@@ -326,7 +326,7 @@ void delay_reload(struct core *core, const struct core_reload *reload)
 static struct mono next_second(const struct core *core, uint8_t vip)
 {
     if (core->draft.vips[vip].delay.seconds == 0)
-        return (struct mono){0};
+        return (struct mono){};
     const struct group_fitness group = group_fitness(core, vip);
     const uint64_t left_ns = mono_elapsed(delay_find(core, vip, &group).until, core->now);
     return mono_add(core->now, left_ns == 0 ? 0 : (left_ns - 1) % NS_PER_S + 1);

@@ -126,7 +126,7 @@ uint64_t health_checks(const struct core *core, uint8_t vip)
 
 struct health_trend health_trend(const struct core *core, uint64_t checks)
 {
-    struct health_trend ret = {0};
+    struct health_trend ret = {};
     EACH_BIT (check, checks) {
         const struct health *health = &core->health[check];
         const bool is_turning = health_streak(core, check) > 0;
@@ -140,7 +140,7 @@ struct health_trend health_trend(const struct core *core, uint64_t checks)
 
 struct health_failures health_failures(const struct core *core)
 {
-    struct health_failures ret = {0};
+    struct health_failures ret = {};
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         const struct health *health = &core->health[check];
         if (health->state == CHECK_FAILED && affects_health(core, check))
@@ -352,7 +352,7 @@ struct mono health_deadline(const struct core *core)
 static uint32_t newest_failure(const struct core *core, uint64_t checks)
 {
     uint32_t id = ID_NONE;
-    struct mono newest = {0};
+    struct mono newest = {};
     for (uint8_t check = 0; check < core->config.check_count; check++) {
         const struct health *health = &core->health[check];
         if (health->state == CHECK_FAILED && mono_reached(health->since, newest) &&

@@ -137,7 +137,7 @@ static void compare_reports(struct core *core)
 {
     struct swarm *swarm = &core->swarm;
     uint8_t found[2] = {NODE_NONE, NODE_NONE};
-    uint32_t index[2] = {0};
+    uint32_t index[2] = {};
     for (uint8_t node = 0; node < core->config.node_count && found[1] == NODE_NONE; node++) {
         unsigned place = found[0] == NODE_NONE ? 0 : 1;
         if (has_report(core, node, &index[place]) && (place == 0 || index[1] != index[0]))

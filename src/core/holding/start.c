@@ -45,7 +45,7 @@ static void rejoin_begin(struct core *core, uint8_t vip)
     struct rejoin *rejoin = &core->arbiters[vip].rejoin;
     lose_link(core, vip);
     uint64_t down_ns = mono_elapsed(core->now, rejoin->down);
-    rejoin->down = (struct mono){0};
+    rejoin->down = (struct mono){};
     if (core->arbiters[vip].vip_hello.runs && down_ns < timing_detection(core->config.interval_ns))
         return; /* a flapping link must not extend the wait forever */
     /* In quorum mode, votes prevent a second holder without waiting. */
@@ -301,7 +301,7 @@ static void begin_serving_vip(struct core *core, uint8_t vip)
     struct arbiter *arbiter = &core->arbiters[vip];
     arbiter->vip_hello.runs = false;
     if (!arbiter->link_down && !core->mute)
-        arbiter->rejoin.lost = (struct mono){0};
+        arbiter->rejoin.lost = (struct mono){};
     if ((core->returning & BIT(vip)) != 0)
         delay_start(core, vip);
     core->returning &= ~BIT(vip);
@@ -340,7 +340,7 @@ static void step_vip_hellos(struct core *core, bool timer)
 {
     bool due = timer && mono_reached(core->now, core->phases.hello_next);
     bool again = false;
-    struct mono newest = {0};
+    struct mono newest = {};
     struct mono next = MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct vip_hello *vip_hello = &core->arbiters[vip].vip_hello;

@@ -65,7 +65,7 @@ void vip_reload(struct core *core, const struct core_reload *reload)
     for (uint8_t node = 0; node < NODES_MAX; node++) {
         core->introductions[node].sent_to &= ~reload->nodes;
         if ((reload->nodes & BIT(node)) != 0)
-            core->introductions[node] = (struct introduction){0};
+            core->introductions[node] = (struct introduction){};
     }
     core->phases.stop_vips &= ~reload->vips;
     core->retired = 0;
@@ -104,7 +104,7 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
     else
         core->phases.is_booting = false;
     arbiter->state = state;
-    arbiter->silent_until = arbiter->announce_from = (struct mono){0};
+    arbiter->silent_until = arbiter->announce_from = (struct mono){};
     if (state == VIP_CLAIMING || state == VIP_HOLDING)
         own_report_link(core, vip);
     arbiter->contender = NODE_NONE;
@@ -226,7 +226,7 @@ void vip_remove_addresses(struct core *core, uint8_t vip)
     arbiter->removing = true;
     arbiter->adding = false;
     arbiter->sole.is_ordered = false;
-    arbiter->isolated_until = (struct mono){0};
+    arbiter->isolated_until = (struct mono){};
     arbiter->requested_at = core->now;
     arbiter->announce_next = MONO_NEVER;
     vip_send_request(core, vip, ACTION_ADDRESS_REMOVE);

@@ -188,7 +188,7 @@ static bool confirm(struct core *core, uint8_t node, const struct response *proo
     member->heard = core->now;
     member->answered = core->now;
     member->via = peer == node ? NODE_NONE : peer;
-    member->direct = peer == node ? core->now : (struct mono){0};
+    member->direct = peer == node ? core->now : (struct mono){};
     member->srtt_ns = member->rttvar_ns = 0;
     member->samples = member->raw_samples = 0;
     member->slow_since.ns = 0;

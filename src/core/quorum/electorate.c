@@ -64,7 +64,7 @@ static void move_grants_to_former(struct lease *lease, bool both)
     for (uint8_t node = 0; node < NODES_MAX; node++) {
         struct mono own = lease->granted[node];
         lease->former_granted[node] = both ? mono_max(own, lease->former_granted[node]) : own;
-        lease->granted[node] = (struct mono){0};
+        lease->granted[node] = (struct mono){};
     }
 }
 
@@ -84,7 +84,7 @@ static void begin_change(struct core *core, const struct core_config *next, uint
     voters->former_config = core->config.config;
     voters->hash = hash_of(next);
     voters->adopted = 0;
-    voters->settles = (struct mono){0};
+    voters->settles = (struct mono){};
     voters->began = mono_add(core->now, next->interval_ns / RECORD_AGE_DIVISOR);
 }
 
@@ -225,7 +225,7 @@ void electorate_step(struct core *core)
             voters->former_count = 0;
             voters->former = 0;
         }
-        voters->settles = (struct mono){0};
+        voters->settles = (struct mono){};
         core->dirty = true;
     }
 }
@@ -256,7 +256,7 @@ void electorate_grant(const struct core *core, struct lease *lease, const struct
     } else {
         lease->former_granted[ballot->voter] =
             mono_max(lease->former_granted[ballot->voter], ballot->sent);
-        lease->refused[ballot->voter] = (struct mono){0};
+        lease->refused[ballot->voter] = (struct mono){};
     }
 }
 

@@ -58,7 +58,7 @@ uint64_t lease_usable_ns(uint64_t lease_ns)
 void lease_grant(struct lease *lease, uint8_t voter, struct mono sent)
 {
     lease->granted[voter] = mono_max(lease->granted[voter], sent);
-    lease->refused[voter] = (struct mono){0};
+    lease->refused[voter] = (struct mono){};
     lease->rejected &= ~BIT(voter);
 }
 
@@ -80,7 +80,7 @@ static struct mono nth_newest(const struct mono *points, uint8_t count, uint8_t 
         if (newer < rank && rank <= newer + as_new)
             return points[i];
     }
-    return (struct mono){0};
+    return (struct mono){};
 }
 
 struct mono lease_sent(const struct lease *lease, uint8_t voters)
@@ -138,10 +138,10 @@ void lease_begin(struct lease *lease, uint64_t first_seq)
     __builtin_memset(lease->refused, 0, sizeof lease->refused);
     __builtin_memset(lease->forwarded_seq, 0, sizeof lease->forwarded_seq);
     lease->first_seq = first_seq;
-    lease->until = (struct mono){0};
+    lease->until = (struct mono){};
     lease->short_ns = 0;
     lease->requested_ns = lease->shortest_ns = UINT64_MAX;
-    lease->shorter_sent = (struct mono){0};
+    lease->shorter_sent = (struct mono){};
     lease->rounds = 0;
     lease->rejected = 0;
 }
@@ -149,19 +149,19 @@ void lease_begin(struct lease *lease, uint64_t first_seq)
 struct mono lease_sent_at(const struct core *core, uint64_t seq)
 {
     bool known = seq != 0 && core->voting.sent[seq % SENT_MAX].seq == seq;
-    return known ? core->voting.sent[seq % SENT_MAX].at : (struct mono){0};
+    return known ? core->voting.sent[seq % SENT_MAX].at : (struct mono){};
 }
 
 /* Drops the votes of removed nodes. Votes that this node gave to them stay valid [SPEC R102]. */
 static void forget_nodes(struct lease *lease, const struct core_reload *reload)
 {
-    lease->until = (struct mono){0}; /* the lease may have changed: resend its end */
+    lease->until = (struct mono){}; /* the lease may have changed: resend its end */
     lease->rejected = 0;
     __builtin_memset(lease->forwarded_seq, 0, sizeof lease->forwarded_seq);
     for (uint8_t node = 0; node < NODES_MAX; node++)
         if ((reload->nodes & BIT(node)) != 0)
             lease->granted[node] = lease->former_granted[node] = lease->refused[node] =
-                (struct mono){0};
+                (struct mono){};
 }
 
 void lease_reload(struct core *core, const struct core_reload *reload)

@@ -25,14 +25,14 @@
 static const struct sandbox_call calls[] = {
     UDP_SOCKET(AF_INET),
     UDP_SOCKET(AF_INET6),
-    {SCMP_SYS(bind), {{0}}},
+    {SCMP_SYS(bind), {}},
     /* UDP only: Unix sockets cannot be created, and the open ones are already connected. */
     {SCMP_SYS(connect), {{2, SANDBOX_INT_MASK, sizeof(struct sockaddr_in)}}},
     {SCMP_SYS(connect), {{2, SANDBOX_INT_MASK, sizeof(struct sockaddr_in6)}}},
-    {SCMP_SYS(getpeername), {{0}}},
-    {SCMP_SYS(recvmmsg), {{0}}},
-    {SCMP_SYS(recvmmsg_time64), {{0}}},
-    {SCMP_SYS(sendmmsg), {{0}}},
+    {SCMP_SYS(getpeername), {}},
+    {SCMP_SYS(recvmmsg), {}},
+    {SCMP_SYS(recvmmsg_time64), {}},
+    {SCMP_SYS(sendmmsg), {}},
 };
 
 int confine_engine(void)

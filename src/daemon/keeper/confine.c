@@ -27,16 +27,16 @@ static const struct sandbox_call calls[] = {
     SOCKET(AF_UNIX, SOCK_DGRAM),   /* looks up interface names */
     SOCKET(AF_INET, SOCK_DGRAM),
     SOCKET(AF_INET6, SOCK_DGRAM),
-    {SCMP_SYS(bind), {{0}}},
-    {SCMP_SYS(getsockopt), {{0}}},
-    {SCMP_SYS(getsockname), {{0}}},
-    {SCMP_SYS(sendmmsg), {{0}}},
-    {SCMP_SYS(epoll_ctl), {{0}}},
-    {SCMP_SYS(epoll_wait), {{0}}},
-    {SCMP_SYS(epoll_pwait), {{0}}},
+    {SCMP_SYS(bind), {}},
+    {SCMP_SYS(getsockopt), {}},
+    {SCMP_SYS(getsockname), {}},
+    {SCMP_SYS(sendmmsg), {}},
+    {SCMP_SYS(epoll_ctl), {}},
+    {SCMP_SYS(epoll_wait), {}},
+    {SCMP_SYS(epoll_pwait), {}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_INT_MASK, SIOCGIFNAME}}},
     {SCMP_SYS(ioctl), {{1, SANDBOX_INT_MASK, SIOCGIFINDEX}}},
-    {SCMP_SYS(pidfd_send_signal), {{0}}}, /* the keeper's only pidfd is the engine's */
+    {SCMP_SYS(pidfd_send_signal), {}}, /* the keeper's only pidfd is the engine's */
 };
 
 int confine_keeper(const struct confine *confine)

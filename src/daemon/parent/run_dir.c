@@ -338,7 +338,7 @@ static bool read_duplicate_note(int fd, struct duplicate_note *ret)
 uint64_t duplicate_begin(struct duplicate_file *duplicate, const char *control_socket)
 {
     const char *path = duplicate->path;
-    struct duplicate_note note = {0};
+    struct duplicate_note note = {};
     uint64_t pause_ns = 0;
 
     *duplicate = (struct duplicate_file){.begun_ms = clock_now_ns() / NS_PER_MS};

@@ -121,7 +121,7 @@ static int wait_for_self(struct parent *parent, int *ret_self)
         if (parent->file == nullptr)
             locate_adapt_conf(conf);
         if (conf->is_open)
-            (void)identity_find(conf, nullptr, &(struct conf_error){0});
+            (void)identity_find(conf, nullptr, &(struct conf_error){});
         *ret_self = end == CONTINUE ? locate_self(conf) : LOCATE_NONE;
     } while (end == CONTINUE && *ret_self == LOCATE_NONE);
     return stop_idle_engine(parent, end);

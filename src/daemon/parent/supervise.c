@@ -301,7 +301,7 @@ static bool is_supervised(const struct parent *parent, pid_t pid)
 static void reap_orphans(const struct parent *parent)
 {
     for (;;) {
-        siginfo_t info = {0};
+        siginfo_t info = {};
 
         if (waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) < 0 || info.si_pid == 0 ||
             is_supervised(parent, info.si_pid) || waitpid(info.si_pid, nullptr, WNOHANG) <= 0)

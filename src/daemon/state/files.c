@@ -153,7 +153,7 @@ int drained_open(struct drained *drain, const struct conf *conf)
 {
     char text[IPC_DRAINED_TEXT_MAX + 2] = "";
     char *rest = text;
-    struct timespec written = {0};
+    struct timespec written = {};
     const long length = file_read(conf->state_dir, DRAINED_FILE,
                                   (struct file_text){text, IPC_DRAINED_TEXT_MAX}, &written);
 

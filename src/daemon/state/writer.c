@@ -27,11 +27,11 @@
 #define RETRY_MS 1000
 
 static const struct sandbox_call calls[] = {
-    {SCMP_SYS(recv), {{0}}},      {SCMP_SYS(recvfrom), {{0}}}, {SCMP_SYS(send), {{0}}},
-    {SCMP_SYS(sendto), {{0}}},    {SCMP_SYS(pread64), {{0}}},  {SCMP_SYS(pwrite64), {{0}}},
-    {SCMP_SYS(fdatasync), {{0}}}, {SCMP_SYS(fsync), {{0}}},    {SCMP_SYS(flock), {{0}}},
-    {SCMP_SYS(openat), {{0}}},    {SCMP_SYS(unlinkat), {{0}}}, {SCMP_SYS(renameat), {{0}}},
-    {SCMP_SYS(renameat2), {{0}}},
+    {SCMP_SYS(recv), {}},      {SCMP_SYS(recvfrom), {}}, {SCMP_SYS(send), {}},
+    {SCMP_SYS(sendto), {}},    {SCMP_SYS(pread64), {}},  {SCMP_SYS(pwrite64), {}},
+    {SCMP_SYS(fdatasync), {}}, {SCMP_SYS(fsync), {}},    {SCMP_SYS(flock), {}},
+    {SCMP_SYS(openat), {}},    {SCMP_SYS(unlinkat), {}}, {SCMP_SYS(renameat), {}},
+    {SCMP_SYS(renameat2), {}},
 };
 
 /* Events that arrive together are written together. */

@@ -21,7 +21,7 @@ void host_deinit(struct host *host)
     free(host->links);
     free(host->addresses);
     free(host->routes);
-    *host = (struct host){0};
+    *host = (struct host){};
 }
 
 const struct kernel_link *host_find_link(const struct host *host, unsigned ifindex)
@@ -241,7 +241,7 @@ static bool is_dump_usable(int result)
 
 int host_read(struct host *ret)
 {
-    struct reading reading = {0};
+    struct reading reading = {};
     const struct netlink_visitor links = {add_link, &reading, forget_links};
     const struct netlink_visitor addresses = {add_address, &reading, forget_addresses};
     struct netlink netlink;
@@ -271,7 +271,7 @@ int host_read(struct host *ret)
 bool host_find_neighbour(const struct conf_address *address, uint8_t ret_mac[KERNEL_MAC_BYTES],
                          bool *ret_failed)
 {
-    struct kernel_neighbour found = {0};
+    struct kernel_neighbour found = {};
     struct netlink netlink;
 
     if (netlink_open(&netlink, NETLINK_ROUTE) == 0)

@@ -40,7 +40,7 @@ unsigned local_find_interface(const struct conf_address *address, const struct l
 
 void local_list_nodes(const struct conf *conf, char *text, size_t size)
 {
-    struct conf_address all[NODES_MAX * CONF_PATHS_MAX] = {{0}};
+    struct conf_address all[NODES_MAX * CONF_PATHS_MAX] = {};
     size_t count = 0;
 
     for (unsigned node = 0; node < conf->node_count; node++)

@@ -167,7 +167,7 @@ int locate_interfaces(const struct conf *conf, int self, struct vip_interfaces *
 
     if (read_host(&host) < 0)
         return -1;
-    *ret = (struct vip_interfaces){0};
+    *ret = (struct vip_interfaces){};
     for (unsigned i = 0; i < conf->vip_count && !is_witness; i++) {
         const struct conf_vip *vip = &conf->vips[i];
 

@@ -59,7 +59,7 @@ void netlink_close(struct netlink *netlink)
 {
     nl_socket_free(netlink->requests);
     nl_socket_free(netlink->dumps);
-    *netlink = (struct netlink){0};
+    *netlink = (struct netlink){};
 }
 
 /* --- requests --- */
@@ -211,7 +211,7 @@ int netlink_query(struct netlink *netlink, struct nl_msg *request, struct netlin
 
 int netlink_command(struct netlink *netlink, struct nl_msg *request)
 {
-    return netlink_query(netlink, request, (struct netlink_visitor){0});
+    return netlink_query(netlink, request, (struct netlink_visitor){});
 }
 
 int netlink_read_notifications(int fd, struct netlink_visitor visitor, int reads_max)
@@ -220,7 +220,7 @@ int netlink_read_notifications(int fd, struct netlink_visitor visitor, int reads
     bool lost = false;
 
     for (int reads = 0; reads < reads_max; reads++) {
-        struct sockaddr_nl sender = {0};
+        struct sockaddr_nl sender = {};
         socklen_t sender_length = sizeof(sender);
         const ssize_t received = recvfrom(fd, buffer, sizeof(buffer), MSG_DONTWAIT,
                                           (struct sockaddr *)&sender, &sender_length);
@@ -286,7 +286,7 @@ static void number_requests(struct netlink *netlink, struct netlink_batch *batch
 
 int netlink_batch_run(struct netlink *netlink, struct netlink_batch *batch, int *ret_errors)
 {
-    struct replies replies = {0};
+    struct replies replies = {};
     int result = batch->error;
 
     if (batch->length == 0)

@@ -64,7 +64,7 @@ int packet_open(void)
 int packet_send(int fd, unsigned ifindex, struct frame *frames, unsigned count)
 {
     struct sockaddr_ll to = {.sll_family = AF_PACKET, .sll_ifindex = (int)ifindex};
-    struct mmsghdr messages[PACKET_FRAMES_MAX] = {0};
+    struct mmsghdr messages[PACKET_FRAMES_MAX] = {};
     struct iovec parts[PACKET_FRAMES_MAX];
     unsigned sent = 0;
 
@@ -183,17 +183,17 @@ int packet_listen_for_requests(const struct packet_wanted *wanted)
 
 int packet_receive_request(int fd)
 {
-    struct sockaddr_ll from = {0};
+    struct sockaddr_ll from = {};
     socklen_t from_length = sizeof(from);
 
-    if (recvfrom(fd, &(char){0}, 1, 0, (struct sockaddr *)&from, &from_length) < 0)
+    if (recvfrom(fd, &(char){}, 1, 0, (struct sockaddr *)&from, &from_length) < 0)
         return -errno;
     return from.sll_ifindex;
 }
 
 long packet_receive(int fd, unsigned ifindex, uint8_t *bytes, size_t size)
 {
-    struct sockaddr_ll from = {0};
+    struct sockaddr_ll from = {};
     socklen_t from_length = sizeof(from);
     const ssize_t length = recvfrom(fd, bytes, size, 0, (struct sockaddr *)&from, &from_length);
 

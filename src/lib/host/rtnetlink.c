@@ -95,7 +95,7 @@ int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *i
     struct netlink_batch batch = {.bytes = bytes,
                                   .size = sizeof(bytes),
                                   .error = count > RTNETLINK_BATCH_IPV4 ? -EMSGSIZE : 0};
-    int errors[2 * RTNETLINK_BATCH_IPV4] = {0}; /* addresses first, then routes */
+    int errors[2 * RTNETLINK_BATCH_IPV4] = {}; /* addresses first, then routes */
     int first = 0;
 
     for (size_t i = 0; i < count && batch.error == 0; i++)
@@ -146,7 +146,7 @@ static int get_link(struct netlink *netlink, unsigned ifindex, const char *name,
     const struct ifinfomsg header = {.ifi_index = (int)ifindex};
     struct nl_msg *request = netlink_request(RTM_GETLINK, 0, &header, sizeof(header));
 
-    *ret = (struct kernel_link){0};
+    *ret = (struct kernel_link){};
     if (name != nullptr)
         netlink_put_string(request, IFLA_IFNAME, name);
     const int result = netlink_query(netlink, request, NETLINK_VISITOR(visit_link, ret));
@@ -186,7 +186,7 @@ int rtnetlink_get_neighbour(struct netlink *netlink, const struct conf_address *
         netlink_request(RTM_GETNEIGH, ifindex == 0 ? NLM_F_DUMP : 0, &header, sizeof(header));
     struct neighbour_search search = {address, ret};
 
-    *ret = (struct kernel_neighbour){0};
+    *ret = (struct kernel_neighbour){};
     if (ifindex != 0)
         put_address(request, NDA_DST, address);
     const int result = netlink_query(netlink, request, NETLINK_VISITOR(visit_neighbour, &search));
@@ -238,7 +238,7 @@ struct rtnetlink_path rtnetlink_find_path(struct netlink *netlink, struct rtnetl
                                  .rtm_src_len = packet.from.family != 0 ? bits : 0,
                                  .rtm_flags = packet.flags};
     struct nl_msg *request = netlink_request(RTM_GETROUTE, 0, &header, sizeof(header));
-    struct rtnetlink_path ret = {0};
+    struct rtnetlink_path ret = {};
 
     put_address(request, RTA_DST, &packet.to);
     put_address(request, RTA_SRC, &packet.from);

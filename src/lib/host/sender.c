@@ -120,7 +120,7 @@ struct sender_frames sender_build_for_gateway(const struct sender *sender,
                                 sender_choose(sender, SENDER_PAST_FILTER, gateway)};
 
     if (forms.first == nullptr && gateway->family == AF_INET6)
-        return (struct sender_frames){0};
+        return (struct sender_frames){};
     return build_frames((struct frame_request){.mac = sender->mac, .target = gateway, .to = to},
                         forms);
 }

@@ -68,7 +68,7 @@ static bool parse_payload(const uint8_t *payload, size_t length, const struct co
 
 bool vrrp_parse(const uint8_t *packet, size_t length, struct vrrp_advert *ret)
 {
-    struct conf_address from = {0};
+    struct conf_address from = {};
     const uint8_t *payload = packet;
     const size_t size = find_payload(packet, length, &payload, &from);
 

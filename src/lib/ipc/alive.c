@@ -25,7 +25,7 @@ void ipc_alive_reset(int fd, unsigned next_s)
 
 uint64_t ipc_alive_left_ns(int fd)
 {
-    struct itimerspec left = {0};
+    struct itimerspec left = {};
 
     (void)timerfd_gettime(fd, &left);
     return (uint64_t)left.it_value.tv_sec * NS_PER_S + (uint64_t)left.it_value.tv_nsec;

@@ -33,7 +33,7 @@ int ipc_send_with(int fd, const void *message, struct ipc_attachment attachment)
 {
     struct iovec parts[] = {{(void *)(uintptr_t)message, ipc_length(message)}, attachment.keys};
     struct msghdr header = {.msg_iov = parts, .msg_iovlen = 2};
-    union rights rights = {.bytes = {0}};
+    union rights rights = {.bytes = {}};
 
     if (attachment.fd != nullptr) {
         rights.header = (struct cmsghdr){
@@ -76,7 +76,7 @@ int ipc_receive_with(int fd, enum ipc_direction direction, struct iovec ret,
 {
     struct iovec parts[] = {ret, attachment.keys};
     struct msghdr header = {.msg_iov = parts, .msg_iovlen = 2};
-    union rights rights = {.bytes = {0}};
+    union rights rights = {.bytes = {}};
 
     if (attachment.fd != nullptr) {
         *attachment.fd = -1;

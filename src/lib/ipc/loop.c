@@ -113,7 +113,7 @@ static int wait_for_sources(struct loop *loop, struct loop_waiter *waiter)
 
 int loop_wait_exactly(struct loop *loop, struct loop_waiter *waiter)
 {
-    struct itimerspec at = {0};
+    struct itimerspec at = {};
 
     if (loop->wake_ns <= loop->now_ns)
         return wait_ms(loop, 0);

@@ -239,7 +239,7 @@ void launch_kill(const struct launch_process *process)
 bool launch_reap(struct launch_process *process, int wait_ms, struct launch_end *ret)
 {
     struct pollfd ended = {.fd = process->pidfd, .events = POLLIN};
-    siginfo_t info = {0};
+    siginfo_t info = {};
 
     (void)poll(&ended, 1, wait_ms);
     if (waitid(P_PIDFD, (id_t)process->pidfd, &info, WEXITED | WNOHANG) == 0 && info.si_pid == 0)

@@ -54,7 +54,7 @@ struct nftnl_expr *expression_store(struct nftnl_rule *rule, struct field field)
 
 void expression_mask_bytes(struct nftnl_rule *rule, uint32_t of, const void *mask, uint32_t bytes)
 {
-    const uint8_t zero[NFT_REG_SIZE] = {0};
+    const uint8_t zero[NFT_REG_SIZE] = {};
     struct nftnl_expr *one = expression_add(rule, "bitwise");
 
     nftnl_expr_set_u32(one, NFTNL_EXPR_BITWISE_SREG, of);

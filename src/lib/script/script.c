@@ -33,7 +33,7 @@ bool script_decode(const char *bytes, size_t length, struct script_request *ret)
 {
     unsigned count = 0;
 
-    *ret = (struct script_request){0};
+    *ret = (struct script_request){};
     if (length == 0 || length > SCRIPT_REQUEST_BYTES || bytes[length - 1] != '\0')
         return false;
     for (size_t at = 0; at < length; at += strlen(bytes + at) + 1)

@@ -46,7 +46,7 @@ static bool is_same_version(const struct stat *a, const struct stat *b)
 unsigned trust_unchanged_s(struct trust_watch *watch, const char *ca_file, uint64_t now_ns)
 {
     const char *path = ca_file != nullptr ? ca_file : system_bundle();
-    struct stat status = {0};
+    struct stat status = {};
 
     if (path == nullptr || stat(path, &status) < 0 || !is_same_version(&status, &watch->status))
         *watch = (struct trust_watch){status, now_ns};

@@ -79,7 +79,7 @@ static uint32_t read_head(struct cursor *cursor, uint32_t known)
 /* Returns true if a node may have this address, by the same rule as the configuration. */
 static bool is_host_address(const struct ip_address *address)
 {
-    static const uint8_t zero[16] = {0};
+    static const uint8_t zero[16] = {};
     static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
     const uint8_t *bytes = address->bytes;
 

@@ -8,7 +8,7 @@ static void test_what_did_not_change_stays_as_it_was_and_the_peers_are_told_at_o
 {
     struct core *core = new_core();
     struct core_config config = default_config();
-    const struct core_reload reload = {0};
+    const struct core_reload reload = {};
     struct record peer = record_of(1, 1, VIP_STANDBY);
     hold(core);
     hear(core, 1, &peer);
@@ -32,7 +32,7 @@ static void test_the_first_record_after_it_has_a_seq_of_its_own(void **)
 {
     struct core *core = new_core();
     struct core_config config = default_config();
-    const struct core_reload reload = {0};
+    const struct core_reload reload = {};
     struct record peer = record_of(1, 1, VIP_STANDBY);
     hold(core);
     hear(core, 1, &peer);
@@ -103,7 +103,7 @@ static void test_other_addresses_are_announced_and_the_vip_stays(void **)
 {
     struct core *core = new_core();
     struct core_config config = default_config();
-    const struct core_reload reload = {0};
+    const struct core_reload reload = {};
     hold(core);
     config.vips[0].addresses = 5;
     core_reconfigure(core, &config, &reload);
@@ -122,7 +122,7 @@ static struct core *hold_other_addresses(void)
     hold(core);
     step(core, 0, (struct event){.type = EVENT_MAC, .frame.mac = {2, 0, 0, 0, 0, 1}});
     config.vips[0].addresses = 5;
-    core_reconfigure(core, &config, &(struct core_reload){0});
+    core_reconfigure(core, &config, &(struct core_reload){});
     tick(core, 0);
     assert_int_equal(count(ACTION_PROBE), 1);
     assert_int_equal(count(ACTION_ANNOUNCE), 0);
@@ -223,7 +223,7 @@ static void test_a_failure_of_before_the_reload_counts(void **)
     struct core_config config = with_checks(1);
     config.checks[0].fall = 2;
     struct core *core = serve_core(&config);
-    const struct core_reload reload = {0};
+    const struct core_reload reload = {};
     check_says(core, 0, true);
     check_says(core, 0, false);
     core_reconfigure(core, &config, &reload);
@@ -236,7 +236,7 @@ static void test_a_standby_waits_for_a_new_check_and_a_known_one_keeps_its_resul
 {
     struct core_config config = with_checks(1);
     struct core *core = serve_core(&config);
-    struct core_reload reload = {0};
+    struct core_reload reload = {};
     struct record holder = record_of(1, 1, VIP_HOLDING);
     holder.vips[0].priority = 255;
     hear(core, 1, &holder);
@@ -351,7 +351,7 @@ static void test_who_is_asked_beside_a_holder_is_asked_on(void **)
 {
     struct core *core = new_core();
     struct core_config config = default_config();
-    const struct core_reload reload = {0};
+    const struct core_reload reload = {};
     struct record peer = record_of(2, 1, VIP_STANDBY);
     hear(core, 2, &peer);
     core->suspicions[2] = (struct suspicion){.kind = SUSPICION_LINKED, .holder = 1};
@@ -366,7 +366,7 @@ static void test_an_ordered_stop_remembers_what_it_released(void **)
 {
     struct core *core = new_core();
     struct core_config config = default_config();
-    const struct core_reload reload = {0};
+    const struct core_reload reload = {};
     hold(core);
     step(core, 1000, (struct event){.type = EVENT_STOP});
     assert_int_equal(core->phases.stop_vips, 1);

@@ -192,7 +192,7 @@ static void test_an_unreachable_holder_is_an_outage_soon_after_the_first_miss(vo
 {
     for (uint64_t seed = 1; seed <= 9; seed += 2) {
         struct watch watch = begin(seed, seed == 1 ? 2 : 3);
-        struct vip_view view = {0};
+        struct vip_view view = {};
         cluster_swallow(watch.cluster, true);
         for (unsigned i = 0; i < 200 && view.unverified == 0; i++) {
             run(&watch, T_NS);

@@ -29,7 +29,7 @@ static void read_setting(const struct doctor *doctor, const char *key, char ret[
 {
     char text[DOCTOR_FILE_MAX];
     const char *deciding = "";
-    glob_t found = {0};
+    glob_t found = {};
 
     ret[0] = '\0';
     if (doctor->status->container || !doctor_read_unit(doctor, text, sizeof(text)))

@@ -24,7 +24,7 @@ void arena_clear(struct arena *arena)
         free(arena->blocks);
         arena->blocks = next;
     }
-    *arena = (struct arena){0};
+    *arena = (struct arena){};
 }
 
 static bool arena_grow(struct arena *arena, size_t size)

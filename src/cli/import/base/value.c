@@ -125,7 +125,7 @@ bool value_address(struct arena *arena, const char *text, struct value_address *
     const char *plain = value_with_defaults(arena, text);
     const size_t length = strcspn(plain, "/");
 
-    *ret = (struct value_address){0};
+    *ret = (struct value_address){};
     if (!value_parse_ip(plain, length, &ret->ip) ||
         conf_address_special_kind(&ret->ip) != nullptr || conf_address_is_loopback(&ret->ip))
         return false;

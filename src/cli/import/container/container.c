@@ -59,7 +59,7 @@ void container_end_group(struct containers *all)
 {
     const struct container group = all->group;
 
-    all->group = (struct container){0};
+    all->group = (struct container){};
     if (group.variables == nullptr)
         return;
     if (all->last != nullptr && may_join(&group, all->last)) {

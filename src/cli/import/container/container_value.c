@@ -107,7 +107,7 @@ static struct placeholder parse_placeholder(struct arena *arena, const char *at,
         return (struct placeholder){.length = bracketed_length(at, '`')};
     if (at[0] == '*' && is_first) /* an alias in YAML that was read as text */
         return (struct placeholder){.length = strcspn(at, " \n")};
-    return (struct placeholder){0};
+    return (struct placeholder){};
 }
 
 static void put(struct words *words, const char *text, size_t length)

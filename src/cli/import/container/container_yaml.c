@@ -133,7 +133,7 @@ static void search(struct containers *all, const struct document_node *node)
 {
     const struct container outer = all->group;
 
-    all->group = (struct container){0};
+    all->group = (struct container){};
     if (strstr(node->text, IMAGE_PREFIX) != nullptr)
         container_read_text(all, node->text);
     if (!all->is_compose && value_is_in("env_file envFrom extends ", node->key))

@@ -292,7 +292,7 @@ static bool read_node(struct reader *reader, struct document_node *ret)
 
 struct document document_read(struct arena *arena, const char *text)
 {
-    struct document ret = {0};
+    struct document ret = {};
     struct reader reader = {.arena = arena, .document = &ret};
 
     /* libyaml takes quadratic time for %TAG directives. It does so before it returns an event, so

@@ -184,7 +184,7 @@ static bool parse_names(struct sequence *ret, struct arena *arena, const char **
 /* Reads "LAST", "FIRST, LAST" or "FIRST, STEP, LAST". */
 static bool parse_numbers(struct sequence *ret, const char *at)
 {
-    long numbers[NUMBERS_MAX] = {0};
+    long numbers[NUMBERS_MAX] = {};
     unsigned count = 0;
     char *end = nullptr;
 
@@ -212,7 +212,7 @@ static bool sequence_begin(struct sequence *ret, const struct definitions *defin
     const char *end = strchr(line, ')');
     const char *at = line + 4;
 
-    *ret = (struct sequence){0};
+    *ret = (struct sequence){};
     if ((!is_list && strncmp(line, "~SEQ", 4) != 0) || end == nullptr)
         return false;
     ret->is_hexadecimal = !is_list && *at == 'x';

@@ -65,7 +65,7 @@ static const char *network_of(struct plan *plan, const char *text)
 static bool read_route(struct plan *plan, unsigned node, const struct statement *line,
                        struct route *ret)
 {
-    *ret = (struct route){0};
+    *ret = (struct route){};
     for (unsigned i = 0; i < line->word_count; i++) {
         const char *word = line->words[i];
         const char **value = option_field(ret, word);

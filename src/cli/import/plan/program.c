@@ -134,7 +134,7 @@ bool program_search(struct plan *plan, const struct statement *statement, struct
 {
     struct words line;
 
-    *ret = (struct program){0};
+    *ret = (struct program){};
     if (!words_split(plan->arena, statement->text, &line) ||
         !words_split(plan->arena, words_at(&line, 1), &ret->words) || ret->words.count == 0)
         return false;
@@ -327,7 +327,7 @@ static bool find_curl(struct arena *arena, const struct words *words, struct bui
 
 bool builtin_find(struct arena *arena, const struct words *words, struct builtin_check *ret)
 {
-    *ret = (struct builtin_check){0};
+    *ret = (struct builtin_check){};
     if (words_at(words, 0)[0] == '<')
         return find_dev_tcp(arena, words, ret);
     if (strcmp(program_name(words), "curl") == 0)

@@ -52,7 +52,7 @@ bool words_split(struct arena *arena, const char *line, struct words *ret)
 {
     char *text = arena_alloc(arena, strlen(line) + 1);
 
-    *ret = (struct words){0};
+    *ret = (struct words){};
     for (line += strspn(line, BLANKS); *line != '\0'; line += strspn(line, BLANKS)) {
         if (text == nullptr || ret->count == WORDS_MAX || !split_word(&line, text))
             return false;

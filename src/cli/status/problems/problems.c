@@ -264,7 +264,7 @@ static void merge_equal(json_t *list)
     for (size_t i = 0; i < json_array_size(list); i++) {
         json_t *first = json_array_get(list, i);
         json_t *merged = json_array(); /* owns the strings of `others` */
-        struct snapshot_list others = {0};
+        struct snapshot_list others = {};
 
         for (size_t j = i + 1; j < json_array_size(list); j++) {
             json_t *other = json_array_get(list, j);

@@ -18,7 +18,7 @@
 
 static struct snapshot_list find_mismatched(const struct view *view)
 {
-    struct snapshot_list ret = {0};
+    struct snapshot_list ret = {};
 
     EACH_NODE (node, view->facts)
         if (!node->self &&

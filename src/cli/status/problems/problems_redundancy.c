@@ -68,7 +68,7 @@ static struct advice_text advise_single_node(const struct view *view, const char
 /* Lists the nodes that were shut down. If `vip` is given, only its candidates and voters count. */
 static struct snapshot_list find_stopped(const struct view *view, const struct snapshot_vip *vip)
 {
-    struct snapshot_list ret = {0};
+    struct snapshot_list ret = {};
 
     EACH_NODE (node, view->facts)
         if (peer_state(node) == PEER_LEFT && (vip == nullptr || peer_is_candidate(node, vip) ||

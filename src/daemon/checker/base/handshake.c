@@ -35,7 +35,7 @@ int handshake_begin(const struct conf_address *address, uint16_t port, bool is_l
 /* A firewall's ICMP error gives ECONNREFUSED just as a reset does, but is no TCP segment. */
 enum probe_outcome handshake_outcome(int fd)
 {
-    struct tcp_info info = {0};
+    struct tcp_info info = {};
     socklen_t length = sizeof(info);
 
     if (getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &length) != 0)

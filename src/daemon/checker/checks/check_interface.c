@@ -17,7 +17,7 @@ static void start(struct task *task)
 {
     const char *name = task_target(task);
     const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    struct ifreq request = {0};
+    struct ifreq request = {};
     int error = 0;
 
     (void)snprintf(request.ifr_name, sizeof(request.ifr_name), "%s", name);

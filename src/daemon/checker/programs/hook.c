@@ -385,7 +385,7 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
                                      .node = hook->node};
     struct environment environment;
     char priority[sizeof("255")];
-    struct spawn_plan plan = {0};
+    struct spawn_plan plan = {};
     const unsigned count = conf_arguments(hook->conf, &notify->exec, request.arguments);
     int error = prepare_notify(hook, &request, call);
 

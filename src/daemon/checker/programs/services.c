@@ -206,7 +206,7 @@ static void start_or_stop(struct service *service)
     if (section == nullptr)
         return;
     const bool had_failed = service->failed || service->is_down;
-    service->history = (struct unit_history){0};
+    service->history = (struct unit_history){};
     service->is_down = false;
     job.units = &section->services;
     job.waits = service->wanted || conf_vip_stop_wait_ns(section) != 0;

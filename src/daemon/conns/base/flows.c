@@ -67,5 +67,5 @@ bool flows_contain(const struct flows *flows, const struct flow *flow)
 void flows_clear(struct flows *flows)
 {
     free(flows->items);
-    *flows = (struct flows){0};
+    *flows = (struct flows){};
 }

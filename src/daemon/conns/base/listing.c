@@ -82,7 +82,7 @@ static uint32_t idle_ms_of(struct nlmsghdr *answer)
 {
     const struct nlattr *attribute =
         nlmsg_find_attr(answer, sizeof(struct inet_diag_msg), INET_DIAG_INFO);
-    struct tcp_info info = {0};
+    struct tcp_info info = {};
 
     (void)nla_memcpy(&info, attribute, sizeof(info));
     return info.tcpi_last_ack_recv < info.tcpi_last_data_recv ? info.tcpi_last_ack_recv
@@ -429,8 +429,8 @@ void listing_set_label(struct netlink *netfilter, const struct conntrack_entry *
                        unsigned label, bool is_set)
 {
     struct nl_msg *change = conntrack_request(IPCTNL_MSG_CT_NEW, 0, entry->client.family);
-    uint32_t bit[ARRAY_SIZE(entry->labels)] = {0};
-    const uint32_t none[ARRAY_SIZE(bit)] = {0};
+    uint32_t bit[ARRAY_SIZE(entry->labels)] = {};
+    const uint32_t none[ARRAY_SIZE(bit)] = {};
 
     bit[label / 32] = UINT32_C(1) << label % 32;
     netlink_put(change, CTA_TUPLE_ORIG | NLA_F_NESTED, nla_data(entry->key),

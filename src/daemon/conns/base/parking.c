@@ -276,7 +276,7 @@ uint32_t parking_find(struct channels *kernel, struct vip_ref vip, struct parkin
 {
     struct survey survey = {.tag = parking_tag(vip), .vip = &vip, .parking = ret};
 
-    *ret = (struct parking){0};
+    *ret = (struct parking){};
     return run_survey(&kernel->route, &survey);
 }
 
@@ -353,7 +353,7 @@ static void note_device(void *arg, struct nlmsghdr *answer)
 int parking_sweep(struct channels *kernel, bool all)
 {
     const struct fib_rule_hdr rules = {.family = AF_UNSPEC};
-    struct tags tags = {0};
+    struct tags tags = {};
     int left = 0;
     const int result = rtnetlink_dump_links(&kernel->route, NETLINK_VISITOR(note_device, &tags));
 

@@ -26,7 +26,7 @@
 
 static struct range closed_range(const struct port_rules *rules, uint8_t family)
 {
-    struct range ret = {{0}, {0}};
+    struct range ret = {};
 
     EACH_BIT (vip, rules->closed) {
         const struct conf_address *address = &rules->mappings[vip].address;

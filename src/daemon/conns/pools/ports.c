@@ -297,7 +297,7 @@ static const char *apply_mapping(struct ports *ports, unsigned vip,
         mapping->address = *conf_first_address(ports->conf, vip);
         refusal = mapping_update(mapping, wanted, &ports->kernel->route, ports->conf);
         ports->rules.closed |= BIT(vip);
-        ports->obstacles.forward[vip] = ports->obstacles.input[vip] = (struct hook_traffic){0};
+        ports->obstacles.forward[vip] = ports->obstacles.input[vip] = (struct hook_traffic){};
         batch->changed |= BIT(vip);
     }
     return reply->is_too_large != 0 ? PORT_RULES_FULL : refusal;

@@ -149,7 +149,7 @@ void statement_set_tag(struct nftnl_rule *rule, enum tag tag)
 
 void statement_add_label(struct nftnl_rule *rule, unsigned label)
 {
-    uint32_t labels[LABEL_WORDS] = {0};
+    uint32_t labels[LABEL_WORDS] = {};
 
     labels[label / 32] = UINT32_C(1) << label % 32;
     expression_load_value(rule, labels, sizeof(labels));
@@ -160,8 +160,8 @@ void statement_add_label(struct nftnl_rule *rule, unsigned label)
 
 void statement_match_label(struct nftnl_rule *rule, unsigned label)
 {
-    const uint32_t none[LABEL_WORDS] = {0};
-    uint32_t mask[LABEL_WORDS] = {0};
+    const uint32_t none[LABEL_WORDS] = {};
+    uint32_t mask[LABEL_WORDS] = {};
 
     mask[label / 32] = UINT32_C(1) << label % 32;
     load_conntrack(rule, NFT_CT_LABELS);

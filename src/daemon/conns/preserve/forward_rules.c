@@ -449,7 +449,7 @@ int forward_rules_write(struct channels *kernel, const struct table *table,
 static void add_flow(struct nftnl_set *set, const struct flow *flow, const struct link_host *hosts)
 {
     const size_t bytes = conf_family_bytes(flow->family);
-    uint8_t key[40] = {0};
+    uint8_t key[40] = {};
 
     memcpy(key, flow->client, bytes);
     memcpy(key + bytes, flow->vip, bytes);

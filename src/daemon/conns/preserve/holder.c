@@ -188,7 +188,7 @@ static void handle_handover(struct preserve_vip *state, uint8_t node, struct tra
 {
     struct holder *holder = &state->holder;
     const bool is_expected = holder->offer_ns != 0 && node == holder->offer_node;
-    uint8_t nodes[NODES_MAX] = {0};
+    uint8_t nodes[NODES_MAX] = {};
     uint64_t used = 0;
 
     flows_clear(&holder->tickle.flows);
@@ -244,7 +244,7 @@ static void handle_list(struct preserve_vip *state, uint8_t node)
     } else if (state->order.holds == 0 && holder->offer_ns == 0) {
         flows_clear(&holder->tickle.flows);
         holder->tickle.flows = list.flows;
-        list.flows = (struct flows){0};
+        list.flows = (struct flows){};
         tickle_restart(&holder->tickle);
         holder->tickle_ns = state->context->now_ns + STANDBY_LIST_LIFE_NS;
     }

@@ -44,7 +44,7 @@ int clock_timer_open(struct clock_timer *timer, uv_loop_t *loop, void (*expired)
 
 void clock_timer_set(struct clock_timer *timer, struct mono at)
 {
-    struct itimerspec value = {0};
+    struct itimerspec value = {};
 
     if (at.ns == timer->armed.ns)
         return;

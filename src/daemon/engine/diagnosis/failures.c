@@ -200,9 +200,9 @@ bool failures_are_expected(const struct engine *engine, uint8_t check)
 void failures_forget(struct recent_failures *failures, const struct conf_change *reload)
 {
     EACH_BIT (vip, reload->vips)
-        failures->vips[vip] = (struct vip_failures){0};
+        failures->vips[vip] = (struct vip_failures){};
     EACH_BIT (node, reload->nodes)
-        failures->nodes[node] = (struct node_failures){0};
+        failures->nodes[node] = (struct node_failures){};
     EACH_BIT (check, reload->checks)
-        failures->checks[check] = (struct flapping){0};
+        failures->checks[check] = (struct flapping){};
 }

@@ -22,7 +22,7 @@ static bool repeats(struct failures before, struct failures failure)
 /* A long series has ended only when its next failure is overdue. */
 static void begin_incident(struct flapping *flapping, uint64_t gap_ns, struct mono now)
 {
-    flapping->incident = (struct failures){0};
+    flapping->incident = (struct failures){};
     flapping->count++;
     flapping->close = gap_ns < CLOSE_GAP_NS ? flapping->close + 1 : 1;
     if (flapping->close < CLOSE_INCIDENTS && flapping->count < SERIES_INCIDENTS)

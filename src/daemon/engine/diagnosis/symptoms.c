@@ -76,7 +76,7 @@ static bool is_drained(const struct record *record)
 static void track_condition(struct mono *since, bool applies, struct mono now)
 {
     if (!applies)
-        *since = (struct mono){0};
+        *since = (struct mono){};
     else if (since->ns == 0)
         *since = now;
 }
@@ -331,7 +331,7 @@ void redundancy_set_stack(struct redundancy *redundancy, const struct ipc_stack 
 
     redundancy->stack = *stack;
     for (unsigned i = 0; i < stack->count; i++) {
-        redundancy->missing_since[i] = (struct mono){0};
+        redundancy->missing_since[i] = (struct mono){};
         for (unsigned old = 0; old < before.stack.count; old++)
             if (before.stack.nodes[old].key == stack->nodes[i].key)
                 redundancy->missing_since[i] = before.missing_since[old];

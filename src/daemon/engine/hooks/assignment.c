@@ -221,7 +221,7 @@ void assignment_recheck(struct assignment *assignment, bool has_died)
         return;
     assignment->confirmations = assignment->losses = 0;
     if (!assignment->is_calling && assignment->state == ASSIGNED_YES)
-        assignment->due = (struct mono){0};
+        assignment->due = (struct mono){};
 }
 
 bool assignment_is_unused(const struct assignment *assignment)

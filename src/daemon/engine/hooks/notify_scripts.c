@@ -15,7 +15,7 @@ static bool awaits_stop(struct vrrp_state *state, const struct vrrp_facts *facts
     state->was_foreign = false;
     if (!mono_reached(now, state->quiet_until))
         return true;
-    state->quiet_until = (struct mono){0};
+    state->quiet_until = (struct mono){};
     return facts->is_migrating && !mono_reached(now, state->stopped_by);
 }
 
@@ -186,7 +186,7 @@ void notify_scripts_step(struct engine *engine)
 void notify_scripts_reconfigure(struct engine *engine)
 {
     for (unsigned vip = 0; engine->conf.notify_count == 0 && vip < VIPS_MAX; vip++)
-        engine->hooks.vrrp_states[vip] = (struct vrrp_state){0};
+        engine->hooks.vrrp_states[vip] = (struct vrrp_state){};
 }
 
 struct mono notify_scripts_deadline(const struct engine *engine)

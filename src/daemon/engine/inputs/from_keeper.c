@@ -65,7 +65,7 @@ static void update_link(struct engine *engine, uint8_t vip, struct ipc_message l
 
     engine->inputs.interfaces[vip] = link;
     engine->has_changed = true;
-    *stranded = was_up && holds_without_network(engine, vip, since) ? since : (struct mono){0};
+    *stranded = was_up && holds_without_network(engine, vip, since) ? since : (struct mono){};
     event.link.up = engine_has_link(engine, vip) || stranded->ns != 0;
     if (event.link.up == was_up)
         return;

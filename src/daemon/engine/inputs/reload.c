@@ -128,7 +128,7 @@ static void reset_changed_links(struct engine *engine)
     convert_links(&next->setup, links);
     EACH_BIT (vip, next->change.vips) {
         engine->inputs.interfaces[vip] = links[vip];
-        engine->inputs.no_network_since[vip] = (struct mono){0};
+        engine->inputs.no_network_since[vip] = (struct mono){};
     }
 }
 

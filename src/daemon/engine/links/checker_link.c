@@ -55,7 +55,7 @@ static bool on_message(void *arg)
 {
     struct checker_link *link = arg;
 
-    link->forked_until = (struct mono){0}; /* the checker has run */
+    link->forked_until = (struct mono){}; /* the checker has run */
     link->handlers.message(link->handlers.arg, &link->inbox);
     return true;
 }
@@ -71,7 +71,7 @@ static void on_end(void *arg, int error)
 
 void checker_link_unwatch(struct checker_link *link)
 {
-    link->expired_at = (struct mono){0};
+    link->expired_at = (struct mono){};
     link->overdue_ns = 0;
     link->is_stalled = false;
 }
@@ -85,7 +85,7 @@ void checker_link_watch(struct checker_link *link, struct mono now, unsigned pau
     if (left_ns != 0) {
         /* On a host that thrashes, the next checker may never get to run either. */
         if (mono_before(now, link->forked_until))
-            link->expired_at = (struct mono){0};
+            link->expired_at = (struct mono){};
         else
             checker_link_unwatch(link);
         return;

@@ -43,7 +43,7 @@ static void handle_report(struct connections_link *link, const struct ipc_preser
     if (link->left_behind[vip] == PRESERVED_UNKNOWN)
         link->left_behind[vip] = report->left_behind;
     if (report->is_preparing == 0)
-        link->release_by[vip] = (struct mono){0};
+        link->release_by[vip] = (struct mono){};
     if (report->is_busy == 0)
         link->busy &= ~VIP_BIT(vip);
     link->handlers.report(link->handlers.arg, &event);
@@ -159,7 +159,7 @@ bool connections_link_defers_removal(struct connections_link *link, uint8_t vip)
 void connections_link_cancel(struct connections_link *link, uint8_t vip)
 {
     link->deferred &= ~VIP_BIT(vip);
-    link->release_by[vip] = (struct mono){0};
+    link->release_by[vip] = (struct mono){};
 }
 
 uint32_t connections_link_due(struct connections_link *link, struct mono now)

@@ -117,7 +117,7 @@ static enum udp_refusal refusal_of(const struct cmsghdr *header)
 static void drain_errors(struct udp_socket *self)
 {
     for (unsigned n = 0; n < ERRORS_MAX; n++) {
-        union endpoint to = {0};
+        union endpoint to = {};
         union {
             struct cmsghdr align;
             uint8_t bytes[256];

@@ -61,7 +61,7 @@ static void send_one_hop(int fd, union endpoint *to, socklen_t length, struct io
     union {
         struct cmsghdr header;
         uint8_t bytes[CMSG_SPACE(sizeof hops)];
-    } control = {.bytes = {0}};
+    } control = {.bytes = {}};
     const struct msghdr message = {.msg_name = to,
                                    .msg_namelen = length,
                                    .msg_iov = datagram,

@@ -106,7 +106,7 @@ static void handle_chunk(struct inventories *all, uint8_t peer, const struct mes
     memcpy(from->bytes + from->length, chunk->body, chunk->length);
     from->length += (uint32_t)chunk->length;
     from->wait_ns = 0;
-    from->next = (struct mono){0};
+    from->next = (struct mono){};
     if (from->length == from->total) {
         (void)inventory_decode(from->bytes, from->total, from->inventory);
         end_transfer(from);

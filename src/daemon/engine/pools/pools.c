@@ -133,7 +133,7 @@ static void publish_inventory(struct engine *engine)
                                                .subject = IPC_DETAIL_STALLED};
     struct pools *pools = &engine->pools;
     struct inventory *own = &pools->inventories.own;
-    struct tenants tenants[VIPS_MAX] = {0};
+    struct tenants tenants[VIPS_MAX] = {};
 
     own->tenant_count = 0;
     if (pools->is_silent) {

@@ -20,7 +20,7 @@ static void begin_round(struct engine *engine, bool with_second)
     EACH_BIT (node, engine_peers(engine)) {
         const struct wire_key_probe probe = {
             .peer = node, .with_second = with_second, .id = probe_id(&engine->requests.keyprobe)};
-        struct datagram datagram = {0};
+        struct datagram datagram = {};
 
         wire_seal_key_probe(&engine->network.wire, &probe, &datagram);
         (void)udp_send(&engine->network.udp, probe.peer, &datagram);

@@ -15,7 +15,7 @@ void migration_request_serve(struct engine *engine, bool is_under_way)
 
     engine->has_changed |= is_under_way != mono_before(now, engine->requests.migration_ends);
     engine->requests.migration_ends =
-        is_under_way ? mono_add(now, REPORT_VALID_NS) : (struct mono){0};
+        is_under_way ? mono_add(now, REPORT_VALID_NS) : (struct mono){};
     if (!is_under_way)
         step_feed(engine, &(struct event){.type = EVENT_MIGRATED});
 }

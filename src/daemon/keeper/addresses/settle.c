@@ -81,7 +81,7 @@ void settle_report_links(struct keeper *keeper)
 {
     memset(keeper->settle.links, 0, sizeof(keeper->settle.links));
     report_changed_links(keeper);
-    keeper->inspection = (struct inspection){0};
+    keeper->inspection = (struct inspection){};
     inspect_host(keeper);
 }
 

@@ -85,7 +85,7 @@ static struct proxy_samples choose_samples(const struct sampling *sampling,
 {
     const struct proxy_network network = {route, is_excluded, sampling};
     const struct conf *conf = &sampling->keeper->conf;
-    struct proxy_samples ret = {0};
+    struct proxy_samples ret = {};
 
     for (unsigned node = 0; node < conf->node_count; node++)
         for (unsigned i = 0; i < conf->nodes[node].address_count && ret.count == 0; i++)
@@ -138,7 +138,7 @@ static bool may_be_proxy(struct keeper *keeper, unsigned vip, const struct frame
         interface->neighbours.fds[family] < 0)
         return true;
     if (memcmp(proxy->mac, gateway->mac, FRAME_MAC_BYTES) != 0) {
-        *proxy = (struct gateway_proxy){0};
+        *proxy = (struct gateway_proxy){};
         memcpy(proxy->mac, gateway->mac, FRAME_MAC_BYTES);
     }
     neighbours_read(keeper, interface); /* collects the replies and drains the socket */
@@ -243,7 +243,7 @@ enum proxy_arp_result proxy_arp_test(struct keeper *keeper, unsigned vip,
     if (suspect == nullptr)
         return PROXY_ARP_UNPROVEN;
     if (conf_address_equal(&suspect->awaited, &reply->address))
-        suspect->awaited = (struct conf_address){0};
+        suspect->awaited = (struct conf_address){};
     return suspect->awaited.family != 0 ? PROXY_ARP_PENDING : PROXY_ARP_UNPROVEN;
 }
 

@@ -72,7 +72,7 @@ void sibling_note_address(struct keeper *keeper, const struct kernel_address *ad
 void sibling_open(struct keeper *keeper)
 {
     struct sibling_socket *socket = &keeper->siblings.socket;
-    struct packet_wanted wanted = {0};
+    struct packet_wanted wanted = {};
 
     for (unsigned i = 0; i < keeper->lookup.count; i++)
         if (keeper->lookup.entries[i].address.family == AF_INET)
@@ -122,7 +122,7 @@ void sibling_note_link(struct keeper *keeper, const struct kernel_link *link, bo
         return;
     }
     if (gone)
-        *sibling = (struct sibling){0};
+        *sibling = (struct sibling){};
     else
         note_mac(sibling, link);
 }

@@ -121,7 +121,7 @@ static bool is_valid(const struct keeper *keeper, const union ipc_from_engine *r
 void request_read(struct keeper *keeper)
 {
     for (int i = 0; i < MESSAGES_MAX && !keeper->engine.has_ended; i++) {
-        union ipc_from_engine request = {0};
+        union ipc_from_engine request = {};
         const long length = ipc_receive_raw(keeper->engine.fd, &request, sizeof(request));
 
         if (length == -EAGAIN || length == -EINTR)
@@ -148,7 +148,7 @@ void request_read(struct keeper *keeper)
 bool request_was_stopped(struct keeper *keeper)
 {
     for (int i = 0; i < MESSAGES_MAX && !keeper->engine.has_stopped; i++) {
-        union ipc_from_engine request = {0};
+        union ipc_from_engine request = {};
         const long length = ipc_receive_raw(keeper->engine.fd, &request, sizeof(request));
 
         if (length <= 0 || !is_valid(keeper, &request, (size_t)length))

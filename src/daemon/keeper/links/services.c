@@ -186,7 +186,7 @@ static void send_list(struct keeper *keeper)
 void services_report(struct keeper *keeper)
 {
     const uint32_t followed = conf_followed_vips(&keeper->conf);
-    uint32_t held[VIPS_MAX] = {0};
+    uint32_t held[VIPS_MAX] = {};
 
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         keeper->services.grace_end_ns[vip] = grace_end_of(keeper, vip);

@@ -143,7 +143,7 @@ static void withdraw_route(struct keeper *keeper, unsigned vip, unsigned index)
         log_error("vip %s: cannot remove route %s: %s; remove it manually",
                   keeper->conf.vips[vip].name, CONF_ROUTE_STRING(&keeper->conf.routes[index]),
                   strerror(-result));
-    keeper->routes.all[index] = (struct route){0};
+    keeper->routes.all[index] = (struct route){};
     if (was_missing)
         report_route(keeper, vip, index);
 }
@@ -190,7 +190,7 @@ static int find_in_new_conf(const struct conf *after, unsigned vip, const struct
 
 void routes_before_reload(struct keeper *keeper, const struct conf *after, uint32_t replaced)
 {
-    struct route routes[CONF_ROUTES_MAX] = {{0}};
+    struct route routes[CONF_ROUTES_MAX] = {};
 
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++) {
         const struct conf_vip *section = &keeper->conf.vips[vip];

@@ -220,7 +220,7 @@ static void put_arp(struct transaction *work, const uint8_t *mac)
     struct nftnl_rule *rule = add_arp_rule(work, mac);
 
     (void)expression_set(rule, ARP_SENDER_MAC, mac);
-    expression_match(rule, ARP_TARGET, NFT_CMP_NEQ, &(uint32_t){0});
+    expression_match(rule, ARP_TARGET, NFT_CMP_NEQ, &(uint32_t){});
     (void)expression_set(rule, FIELD_MAC_SOURCE, mac);
 }
 

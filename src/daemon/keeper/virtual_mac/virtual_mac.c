@@ -101,7 +101,7 @@ struct lower_links {
 
 static struct lower_links inspect_lower_links(struct keeper *keeper, const struct mac_plan *plan)
 {
-    struct lower_links below = {0};
+    struct lower_links below = {};
 
     EACH_BIT (i, plan->used) {
         struct kernel_link link = {.vlan_of = plan->interfaces[i].ifindex};

@@ -296,7 +296,7 @@ static bool next_variable_name(char *const **entry, char ret[static NAME_MAX_SHO
 
 static const char *suggest_name(const char *name)
 {
-    struct conf_nearest nearest = {0};
+    struct conf_nearest nearest = {};
     for (size_t i = 0; variable_at(i).name != nullptr; i++)
         conf_nearest_try(&nearest, name + strlen(PREFIX), variable_at(i).name + strlen(PREFIX));
     return nearest.word != nullptr ? nearest.word - strlen(PREFIX) : nullptr;

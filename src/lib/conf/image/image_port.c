@@ -103,7 +103,7 @@ static enum image_host find_on_host(const struct conf_address *address)
 /* A connection to the unspecified address also stays on this host. */
 static bool is_loopback(const struct conf_address *address)
 {
-    static const uint8_t zero[15] = {0};
+    static const uint8_t zero[15] = {};
 
     if (address->family == AF_INET)
         return address->bytes[0] == 127 || address->bytes[0] == 0;

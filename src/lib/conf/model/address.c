@@ -129,7 +129,7 @@ bool conf_has_vip_address(const struct conf *conf, const struct conf_address *ad
 
 const char *conf_address_special_kind(const struct conf_address *address)
 {
-    static const uint8_t zero[16] = {0};
+    static const uint8_t zero[16] = {};
     static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
     const uint8_t *bytes = address->bytes;
 

@@ -61,7 +61,7 @@ static void add_to_set(struct digest *set, crypto_generichash_state *part)
 
 static struct digest addresses_digest(const struct conf_address *addresses, size_t count)
 {
-    struct digest set = {{0}};
+    struct digest set = {};
     crypto_generichash_state part;
     for (size_t i = 0; i < count; i++) {
         hash_begin(&part);
@@ -87,7 +87,7 @@ static const char *candidate_name(const struct conf *conf, const struct conf_vip
 
 static struct digest candidates_digest(const struct conf *conf, const struct conf_vip *vip)
 {
-    struct digest set = {{0}};
+    struct digest set = {};
     crypto_generichash_state part;
     for (unsigned i = 0; i < NODES_MAX; i++) {
         const char *name = candidate_name(conf, vip, i);
@@ -167,7 +167,7 @@ static void hash_section(crypto_generichash_state *part, const struct conf *conf
 
 uint32_t conf_hash(const struct conf *conf)
 {
-    struct digest nodes = {{0}}, vips = {{0}}, whole = {{0}};
+    struct digest nodes = {}, vips = {}, whole = {};
     crypto_generichash_state part;
     EACH_BIT (slot, conf->is_open ? 0 : conf_nodes(conf)) {
         const struct conf_node *node = &conf->nodes[slot];

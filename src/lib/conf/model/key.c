@@ -116,7 +116,7 @@ static int node_key_read(const struct conf *conf, struct conf_keys *keys, struct
     if (conf->node_key_file[0] == '\0')
         return 0;
     struct conf_place place = {conf->node_key_file, 0, nullptr, error};
-    struct conf_keys found = {0};
+    struct conf_keys found = {};
     int result = file_keys_read(&place, &node_advice, &found);
     if (result == 0 && found.cluster_count != 1)
         result = conf_fail(&place, "contains two keys" CONF_ADVICE
@@ -183,7 +183,7 @@ int conf_keys_read(const struct conf *conf, struct conf_keys *ret, struct conf_e
 {
     const struct conf_place variable = {nullptr, 0, "VIPGOSSIP_KEY", error};
     const struct conf_place file = {conf->key_file, 0, nullptr, error};
-    struct conf_keys keys = {0};
+    struct conf_keys keys = {};
     error->text[0] = '\0';
     int result = conf->key_text[0] != '\0' ? conf_keys_read_text(&variable, conf->key_text, &keys)
                                            : file_keys_read(&file, &cluster_advice, &keys);

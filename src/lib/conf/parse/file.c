@@ -117,7 +117,7 @@ static const struct {
 
 static void append_hint(enum conf_section section, const char *word, char *text, size_t size)
 {
-    struct conf_nearest nearest = {0};
+    struct conf_nearest nearest = {};
     const struct conf_keyword *home = conf_keywords;
     for (size_t i = 0; i < ARRAY_SIZE(unsupported); i++) {
         if (strcmp(word, unsupported[i].word) == 0) {
@@ -445,7 +445,7 @@ static int body_end(struct parser *parser, const struct body *body)
 
 static int file_parse(struct parser *parser)
 {
-    struct body body = {0};
+    struct body body = {};
     if (advance(parser) < 0 || items_parse(parser, &body) < 0)
         return -1;
     if (parser->token.kind != CONF_TOKEN_END)
@@ -475,7 +475,7 @@ static int section_parse(struct parser *parser, enum conf_section section)
     const struct conf_place place =
         place_of(parser, parser->token.line, conf_sections[section].name);
     const enum conf_section outer = parser->section;
-    struct body body = {0};
+    struct body body = {};
     if (advance(parser) < 0)
         return -1;
     body.title = parser->token;

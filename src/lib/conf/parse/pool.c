@@ -129,7 +129,7 @@ static int add_address(const struct conf_input *in, const struct conf_address *a
 /* Adds the address or the range at `*text`. The limit on VIPs ends a range of any size. */
 static int add_range(const struct conf_input *in, const char **text)
 {
-    struct conf_address address = {0};
+    struct conf_address address = {};
 
     if (read_address(in->place, text, &address) < 0)
         return -1;

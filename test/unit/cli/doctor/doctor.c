@@ -14,7 +14,7 @@
 
 static void test_worst_finding_is_the_line_and_equals_stand_beside_each_other(void **)
 {
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     doctor_say(&line, DOCTOR_SKIP, "a");
     doctor_say(&line, DOCTOR_OK, "b");
@@ -42,7 +42,7 @@ static void test_worst_finding_is_the_line_and_equals_stand_beside_each_other(vo
 
 static void test_names_that_are_no_utf8_and_endless_details_stay_within_the_line(void **)
 {
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     doctor_say(&line, DOCTOR_FAIL, "\xff\x1b[2J");
     assert_string_equal(line.detail, "??[2J");

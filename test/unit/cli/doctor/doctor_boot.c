@@ -40,7 +40,7 @@ static void test_the_sleep_of_the_boot_order_is_called_a_startup_delay(void **st
 
 static bool offers_way_out(const struct patient *patient)
 {
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     assert_true(doctor_say_boot_wait(&patient->doctor, &line));
     return strstr(line.remedy, "'systemctl stop " UNIT_BOOT_ORDER "'") != nullptr;
@@ -71,7 +71,7 @@ static void test_the_way_out_is_not_offered_if_another_wait_would_remain(void **
 static void test_a_host_that_never_ran_keepalived_names_its_wait_too(void **state)
 {
     const struct patient *patient = *state;
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     lay_unit(patient, UNIT_DAEMON, QUEUED "After=network.target\n");
     lay_unit(patient, "network.target", QUEUED);

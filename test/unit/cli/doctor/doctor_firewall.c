@@ -75,7 +75,7 @@ static void assert_verdict(const struct patient *patient, const char *name,
     static struct doctor_line line;
     char *command = line.remedy + strlen("Run '");
 
-    line = (struct doctor_line){0};
+    line = (struct doctor_line){};
     doctor_firewall(&patient->doctor, &line);
     if (line.result != result)
         fail_msg("%s: %d, %s", name, (int)line.result, line.detail);

@@ -173,7 +173,7 @@ static void test_ntpd_needs_rarer_renewals_if_it_listens_on_the_network(void **s
 static void test_mode_quorum_is_not_advised_a_longer_lifetime(void **state)
 {
     struct patient *patient = in_network(state);
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     patient->doctor.conf.vips[0].mode = CONF_QUORUM;
     lay(patient, "/proc/net/udp", NTP_SOCKET("0100000A") NTP_SOCKET("0100007F"));

@@ -135,7 +135,7 @@ static void expect_advice_for_a_container(const struct patient *patient, doctor_
     static const char *const absent[] = {"systemctl",        "journalctl", "systemd unit",
                                          "vipgossip reload", " section",   " in vipgossip.conf"};
     static struct doctor doctor;
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     if (doctor_exists(&patient->doctor, "/run/systemd/system"))
         return;
@@ -153,7 +153,7 @@ static void expect_advice_for_a_container(const struct patient *patient, doctor_
 static void expect_advice_without_systemd(const struct patient *patient, doctor_check *check)
 {
     static struct doctor doctor;
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     if (doctor_has_systemd(&patient->doctor))
         return;
@@ -171,7 +171,7 @@ static void expect_advice_without_systemd(const struct patient *patient, doctor_
 void expect(const struct patient *patient, doctor_check *check, enum doctor_result result,
             const char *detail, const char *remedy)
 {
-    struct doctor_line line = {0};
+    struct doctor_line line = {};
 
     check(&patient->doctor, &line);
     if (line.result != result || strstr(line.detail, detail) == nullptr ||

@@ -41,7 +41,7 @@ static void show(struct shown *ret, const char *id, const char *text)
 {
     size_t size = 0;
 
-    *ret = (struct shown){0};
+    *ret = (struct shown){};
     ret->notes.arena = &ret->arena;
     expand_init(&ret->expand, &ret->notes, id);
     expand_read(&ret->expand, "no such file", text);
@@ -167,7 +167,7 @@ static void test_a_sequence_without_end_is_refused(void **)
 static void test_words_are_split_as_keepalived_splits_them(void **)
 {
     static const char *const refused[] = {"a 'b", "a \\", "a \\n", "a '\t'", "a \\x0"};
-    struct arena arena = {0};
+    struct arena arena = {};
     struct words words;
 
     assert_true(words_split(&arena, " a 'b \"c'd \\x41\\101\\  x&$(y);*", &words));
@@ -202,7 +202,7 @@ static void test_a_script_becomes_a_native_check_only_if_that_means_the_same(voi
         {"curl -f http://a/ http://b/", ""},
         {"curl ftp://a/", ""},
     };
-    struct arena arena = {0};
+    struct arena arena = {};
     struct builtin_check native;
     struct words words;
 
@@ -219,7 +219,7 @@ static void test_a_script_becomes_a_native_check_only_if_that_means_the_same(voi
 
 static void test_values_are_numbers_seconds_and_addresses(void **)
 {
-    struct arena arena = {0};
+    struct arena arena = {};
     struct value_address address;
 
     assert_int_equal(value_number(&arena, "-20", 1), -20);

@@ -90,7 +90,7 @@ static struct slow_removal remove_slowly(uint64_t removal_ns, bool repeats)
 {
     struct core *core = refrain();
     const struct mono removed = mono_add(core->now, removal_ns);
-    struct slow_removal ret = {0};
+    struct slow_removal ret = {};
     step(core, 0, freed);
     while (!core->arbiters[0].adding) {
         assert_true(mono_elapsed(core->now, removed) < NS_PER_S);

@@ -140,7 +140,7 @@ static void test_silence_proves_nothing_on_an_untested_port_even_after_a_reload(
     set_port(true, 0);
     struct core_config config = scene.core->config;
     config.vips[0].addresses++;
-    core_reconfigure(scene.core, &config, &(struct core_reload){0});
+    core_reconfigure(scene.core, &config, &(struct core_reload){});
     expect_wait_for_expiry();
 }
 

@@ -196,7 +196,7 @@ static void count_wins(void *arg, const struct cluster_news *news)
 
 static void test_the_winner_learns_of_a_split_brain_that_the_link_resolved(void **)
 {
-    unsigned wins[2] = {0};
+    unsigned wins[2] = {};
     struct cluster_config config = ranked(1);
     config.node_count = 2;
     config.watch = count_wins;

@@ -260,7 +260,7 @@ static void test_a_word_outlives_a_reload_and_not_a_restart(void **)
     record.link = (struct record_link){.vip = VIP_ID, .own_mac = OTHER_MAC, .reached_holder = 1001};
     hear(core, 2, &record);
     struct core_config config = core->config;
-    core_reconfigure(core, &config, &(struct core_reload){0});
+    core_reconfigure(core, &config, &(struct core_reload){});
     assert_int_equal(view_of(core).verified, BIT(2));
     core->members[2].challenge = 9; /* asked, as of any unknown incarnation */
     struct message_in *message = say(2);

@@ -125,7 +125,7 @@ static void test_new_addresses_are_not_announced_before_the_keeper_has_probed_th
     struct core_config config = core->config;
     config.vips[0].addresses++;
     stall_keeper();
-    core_reconfigure(core, &config, &(struct core_reload){0});
+    core_reconfigure(core, &config, &(struct core_reload){});
     assert_int_equal(count_for(core, 5 * NS_PER_S, ACTION_ANNOUNCE), 0);
     resume_keeper(core);
     step(core, 0,

@@ -75,7 +75,7 @@ static int tear_down(void **state)
 static struct beacon own_beacon(void)
 {
     struct beacon ret;
-    assert_true(discovery_beacon(&discovery, &(struct discovery_send){0}, &(unsigned){0}, &ret));
+    assert_true(discovery_beacon(&discovery, &(struct discovery_send){}, &(unsigned){}, &ret));
     return ret;
 }
 

@@ -76,7 +76,7 @@ static struct beacon proof_of(const char *name, uint8_t host)
 {
     struct beacon own;
     struct beacon ret = call_of(name, host);
-    assert_true(discovery_beacon(&discovery, &(struct discovery_send){0}, &(unsigned){0}, &own));
+    assert_true(discovery_beacon(&discovery, &(struct discovery_send){}, &(unsigned){}, &own));
     ret.reply_nonce = own.nonce;
     return ret;
 }

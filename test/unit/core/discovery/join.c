@@ -84,7 +84,7 @@ static struct beacon beacon_of(uint8_t host)
 static struct beacon make(const struct discovery_send *send)
 {
     struct beacon ret = {.counter = 0};
-    assert_true(discovery_beacon(&discovery, send, &(unsigned){0}, &ret));
+    assert_true(discovery_beacon(&discovery, send, &(unsigned){}, &ret));
     return ret;
 }
 
@@ -102,7 +102,7 @@ static void receive(struct beacon beacon)
 
 static void admit(uint8_t host)
 {
-    receive(reply_of(host, &(struct discovery_send){0}));
+    receive(reply_of(host, &(struct discovery_send){}));
 }
 
 static unsigned overhear(struct beacon beacon)
@@ -151,7 +151,7 @@ static void give_seeds(const uint8_t *hosts, uint8_t count, uint8_t unresolved)
 
 static void an_overheard_beacon_gets_a_call_and_admits_nobody(void **)
 {
-    const struct beacon proof = reply_of(HOST_NEW, &(struct discovery_send){0});
+    const struct beacon proof = reply_of(HOST_NEW, &(struct discovery_send){});
     assert_int_equal(overhear(proof), 1);
     assert_true(expected_call_to(HOST_NEW)->wants_reply);
     assert_int_equal(expected_call_to(HOST_NEW)->reply_nonce, 0);
@@ -169,7 +169,7 @@ static void what_the_socket_got_or_a_live_peer_sent_gets_no_call(void **)
     receive(beacon);
     assert_int_equal(overhear(beacon), 0);
     assert_int_equal(overhear(beacon_of(1)), 0);
-    assert_int_equal(overhear(make(&(struct discovery_send){0})), 0);
+    assert_int_equal(overhear(make(&(struct discovery_send){})), 0);
     beacon = beacon_of(1);
     beacon.sender.addresses[0] = address_of(HOST_SEED); /* the firewall has no state for that one */
     assert_int_equal(overhear(beacon), 1);

@@ -269,7 +269,7 @@ static void test_a_node_of_another_mode_or_without_the_vip_is_no_candidate(void 
 
 static void test_equal_priorities_spread_and_a_death_moves_only_its_own(void **)
 {
-    unsigned held[NODES] = {0};
+    unsigned held[NODES] = {};
     for (uint32_t vip_id = 1; vip_id <= 900; vip_id++) {
         struct core_config config = config_of(0);
         config.vips[VIP].id = vip_id;

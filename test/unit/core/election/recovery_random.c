@@ -126,10 +126,10 @@ struct history {
 
 static bool is_trying(const struct site *site, uint8_t node)
 {
-    struct check_view view = {0};
+    struct check_view view = {};
 
     if (cluster_is_alive(site->cluster, node)) {
-        core_view_check(cluster_core(site->cluster, node), SERVICE_CHECK, (struct mono){0}, &view);
+        core_view_check(cluster_core(site->cluster, node), SERVICE_CHECK, (struct mono){}, &view);
     }
     return view.is_retried;
 }

@@ -145,7 +145,7 @@ bool site_warns_of(const struct site *site, uint8_t node)
     const struct core *core = cluster_core(site->cluster, node);
     struct check_view view;
 
-    core_view_check(core, SERVICE_CHECK, (struct mono){0}, &view);
+    core_view_check(core, SERVICE_CHECK, (struct mono){}, &view);
     return view.state == CHECK_FAILED &&
            ((core_record(core)->flags & RECORD_HEALTHY) == 0 ||
             cluster_told(site->cluster, node, site->vip)->unhealthy != 0);

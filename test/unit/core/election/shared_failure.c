@@ -294,7 +294,7 @@ static void test_an_old_failure_is_rerun_once_if_it_delays_a_failover(void **)
         report(cluster, A, setup.has_local_names ? WEB : SLOW, "---");
         assert_int_equal(cluster_holders(cluster, 0), 1U << A);
         cluster_run(cluster, MS(recovers ? 1010 : 10000));
-        core_view_check(cluster_core(cluster, B), SLOW, (struct mono){0}, &view);
+        core_view_check(cluster_core(cluster, B), SLOW, (struct mono){}, &view);
         assert_int_equal(view.state, CHECK_OK);
         assert_int_equal(view.streak, recovers ? 0 : 2);
         expect(cluster, recovers ? B : A, recovers ? 1 : 0, MS(1));
@@ -331,7 +331,7 @@ static void test_slow_reruns_delay_a_claim_by_one_second_at_most(void **)
 
 static void test_a_standby_without_a_falling_check_is_preferred(void **)
 {
-    struct setup setup = {0};
+    struct setup setup = {};
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
     report(cluster, A, WEB, "---");
@@ -341,7 +341,7 @@ static void test_a_standby_without_a_falling_check_is_preferred(void **)
 
 static void test_standbys_with_a_falling_check_do_not_wait_for_each_other(void **)
 {
-    struct setup setup = {0};
+    struct setup setup = {};
     struct cluster *cluster = start_both(&setup);
     report(cluster, B, SLOW, "-");
     report(cluster, C, SLOW, "-");

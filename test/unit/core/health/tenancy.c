@@ -74,7 +74,7 @@ static void test_unused_addresses_cause_no_change_and_no_traffic(void **)
 
 static void test_an_address_is_probed_whenever_it_comes_into_use(void **)
 {
-    struct world *world = start((struct cluster_config){0});
+    struct world *world = start((struct cluster_config){});
     struct vip_view view;
     run(world, 1, OLD);
     expect(world, START_NS, ON(1));
@@ -96,7 +96,7 @@ static void test_an_address_is_probed_whenever_it_comes_into_use(void **)
 static void test_replicas_that_start_together_give_one_holder(void **)
 {
     for (uint64_t pause_ns = MOVE_NS; pause_ns < 2 * T_NS; pause_ns += T_NS / 4) {
-        struct world *world = start((struct cluster_config){0});
+        struct world *world = start((struct cluster_config){});
         run(world, 3, OLD);
         expect(world, START_NS, ON(3));
         stop_container(world, 3);
@@ -215,7 +215,7 @@ static void test_a_service_is_the_incumbent_as_soon_as_its_address_is_being_adde
 
 static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(void **)
 {
-    struct world *world = start((struct cluster_config){0});
+    struct world *world = start((struct cluster_config){});
     run(world, 0, OLD);
     expect(world, START_NS, ON(0));
     run(world, 3, NEW);
@@ -229,7 +229,7 @@ static void test_another_service_takes_over_from_a_dead_node_as_a_standby_would(
 
 static void test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address(void **)
 {
-    struct world *world = start((struct cluster_config){0});
+    struct world *world = start((struct cluster_config){});
     run(world, 0, NEW);
     expect(world, START_NS, ON(0));
     run(world, 1, OLD);
@@ -248,8 +248,8 @@ static void test_an_incumbent_yields_while_its_only_node_cannot_hold_the_address
 
 static void test_an_incumbent_keeps_its_address_through_one_kernel_error(void **)
 {
-    struct world *world = start((struct cluster_config){0});
-    struct vip_view view = {0};
+    struct world *world = start((struct cluster_config){});
+    struct vip_view view = {};
     run(world, 0, NEW);
     run(world, 2, NEW);
     expect(world, START_NS, ON(0));
@@ -297,7 +297,7 @@ static void test_an_incumbent_that_returns_gets_its_address_back(void **)
 
 static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_wins(void **)
 {
-    struct world *world = start((struct cluster_config){0});
+    struct world *world = start((struct cluster_config){});
     struct tenants as_old = tenant(MIDDLE, true);
     run(world, 0, NEW);
     run(world, 1, MIDDLE);
@@ -316,7 +316,7 @@ static void test_without_an_incumbent_the_oldest_service_and_then_the_lowest_id_
 
 static void test_a_holder_whose_service_changes_yields_to_the_incumbents_standby(void **)
 {
-    struct world *world = start((struct cluster_config){0});
+    struct world *world = start((struct cluster_config){});
     struct tenants both = tenant(OLD, true);
     run(world, 0, NEW);
     run(world, 3, NEW);
@@ -374,7 +374,7 @@ static void change_a_container(struct world *world)
 /* Asserts that the address is where it belongs, and stays there. */
 static void expect_rest(struct world *world)
 {
-    uint64_t serving[TENANT_DOWN + 1] = {0};
+    uint64_t serving[TENANT_DOWN + 1] = {};
     uint8_t best = TENANT_DOWN;
     cluster_run(world->cluster, 3 * SETTLE_NS);
     const uint32_t owner = core_view_owner(cluster_core(world->cluster, 0), 0);
@@ -487,7 +487,7 @@ static void test_an_incumbent_returns_although_the_stand_in_was_heard_before_its
 {
     for (int is_old = 0; is_old <= 1; is_old++) {
         const uint32_t incumbent = is_old ? OLD : NEW;
-        struct world *world = start((struct cluster_config){0});
+        struct world *world = start((struct cluster_config){});
         run(world, 3, incumbent);
         expect(world, START_NS, ON(3));
         for (uint8_t node = 0; node < 3; node++)

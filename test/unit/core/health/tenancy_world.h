@@ -112,7 +112,7 @@ static inline void run(struct world *world, uint8_t node, uint32_t service)
 
 static inline void stop_container(struct world *world, uint8_t node)
 {
-    report(world, node, (struct tenants){0});
+    report(world, node, (struct tenants){});
 }
 
 /* Waits, and asserts where every address is, and that none was ever in two places. */

@@ -234,7 +234,7 @@ static void test_live_nodes_that_are_not_heard_are_always_named(void **)
     struct record other = record_of(NODES - 1, 1, VIP_STANDBY);
     other.next_ms = 60000;
     hear(core, NODES - 1, &other);
-    core->members[NODES - 1].direct = (struct mono){0};
+    core->members[NODES - 1].direct = (struct mono){};
     core->members[NODES - 1].heard = core->now;
     core->members[NODES - 1].record.next_ms = 100;
     for (uint8_t turn = 0; turn < NODES; turn++) {

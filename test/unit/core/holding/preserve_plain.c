@@ -72,7 +72,7 @@ static void test_a_reload_that_removes_the_setting_ends_the_serving(void **)
     struct core *core = after_move(holder());
     struct core_config config = core->config;
     config.vips[0].keep_connections_unset = true;
-    core_reconfigure(core, &config, &(struct core_reload){0});
+    core_reconfigure(core, &config, &(struct core_reload){});
     tick(core, 0);
     assert_serving_ended(core, REASON_PRESERVED_EXPIRED);
     free(core);

@@ -314,7 +314,7 @@ static void test_a_reload_before_the_first_results_does_not_skip_the_delay(void 
 static void test_the_delay_begins_when_a_reload_removes_the_awaited_check(void **)
 {
     start();
-    config.checks[0] = (struct core_check){0};
+    config.checks[0] = (struct core_check){};
     reload(1);
     ASSERT_CLAIMS_AFTER(0, DELAY_MS);
 }

@@ -224,7 +224,7 @@ static void test_an_echo_is_not_sent_back_to_its_relay(void **)
 {
     struct core *core = core_that_hears(3);
     core->members[3].via = 2;
-    core->members[3].direct = (struct mono){0};
+    core->members[3].direct = (struct mono){};
     core->members[1].relay_challengers = BIT(3);
     struct message_in *message = say(2);
     message->response_count = 1;
@@ -279,7 +279,7 @@ static void test_an_ask_goes_to_its_target_and_nowhere_else(void **)
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct core *core = core_that_hears(3);
         core->members[3].via = 1;
-        core->members[3].direct = (struct mono){0};
+        core->members[3].direct = (struct mono){};
         struct message_in *message = say(1);
         message->challenge_count = 1;
         message->challenges[0] = (struct challenge){
@@ -340,7 +340,7 @@ static void test_asks_for_many_nodes_behind_one_relay_go_there_together(void **)
     struct message_in *message = say(1);
     for (uint8_t i = 0; i < MESSAGE_CHALLENGES_MAX; i++) {
         core->members[3 + i].via = 2;
-        core->members[3 + i].direct = (struct mono){0};
+        core->members[3 + i].direct = (struct mono){};
         message->challenges[message->challenge_count++] =
             (struct challenge){.target = 1003U + i, .challenger = 1001, .challenge = 9};
     }
@@ -353,7 +353,7 @@ static void test_no_ask_goes_through_a_relay_that_is_dead(void **)
 {
     struct core *core = core_that_hears(3);
     core->members[3].via = 2;
-    core->members[3].direct = (struct mono){0};
+    core->members[3].direct = (struct mono){};
     core->members[2].state = MEMBER_DEAD;
     struct message_in *message = say(1);
     message->challenge_count = 1;
@@ -514,7 +514,7 @@ static void test_a_record_that_is_overdue_raises_no_dead_node(void **)
 {
     struct core *core = core_with_a_dead_node();
     struct record record = record_of(1, 2, VIP_HOLDING);
-    core->members[1].heard = (struct mono){0};
+    core->members[1].heard = (struct mono){};
     hear_through(core, 2, &record, 5 * NS_PER_S);
     assert_int_equal(core->members[1].state, MEMBER_DEAD);
     record.seq++;

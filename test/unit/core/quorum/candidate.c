@@ -142,7 +142,7 @@ static void test_a_holder_holds_on_with_a_shorter_lease(void **)
     kernel_says(core, ADDRESS_ADDED, 0);
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
     config.vips[0].lease_ns = LEASE_NS;
-    core_reconfigure(core, &config, &(struct core_reload){0});
+    core_reconfigure(core, &config, &(struct core_reload){});
     for (struct mono end = mono_add(core->now, 30 * LEASE_NS); mono_before(core->now, end);) {
         tick(core, mono_elapsed(core_deadline(core), core->now));
         vote_at(core, 1, core->record.seq, VOTE_GRANTED);

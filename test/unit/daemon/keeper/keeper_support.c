@@ -179,7 +179,7 @@ unsigned in_kernel(struct fixture *fixture, struct kernel_address *ret_last)
 /* The next message to the engine is of this type and address. Returns its reason. */
 unsigned expect_told(const struct fixture *fixture, enum ipc_type type, unsigned address)
 {
-    struct ipc_message message = {0};
+    struct ipc_message message = {};
 
     assert_int_equal(ipc_receive_raw(fixture->engine, &message, sizeof(message)), sizeof(message));
     assert_int_equal(message.type, type);

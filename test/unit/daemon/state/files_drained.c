@@ -71,7 +71,7 @@ static void write_file(const struct place *place, const char *text, size_t lengt
 
 static int keep(const struct place *place, const struct drained *drain, bool node, uint32_t vips)
 {
-    struct ipc_drained order = {0};
+    struct ipc_drained order = {};
 
     ipc_drained_fill(&place->conf, node, vips, &order);
     return drained_write(drain->directory, order.text, order.length);
@@ -191,7 +191,7 @@ static void test_a_write_that_is_cut_anywhere_leaves_what_was_kept_before(void *
 static void test_the_longest_text_there_is_fits(void **state)
 {
     struct place *place = *state;
-    struct ipc_drained order = {0};
+    struct ipc_drained order = {};
 
     place->conf.vip_count = VIPS_MAX;
     for (unsigned vip = 0; vip < VIPS_MAX; vip++)

@@ -71,7 +71,7 @@ static struct run start(const struct place *place)
 
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
     const struct state_setup setup = {place->root, "t", place->directory, ends[1], -1, -1,
-                                      true,        {0}};
+                                      true,        {}};
     const int result = launch_fork(&run.process);
     if (result == 0) {
         launch_close_others((const int[]){place->directory, ends[1]}, 2);
@@ -105,7 +105,7 @@ static void tell(const struct run *run, unsigned number)
 /* The number of the next event of an earlier run, -1: the process has ended. */
 static int hear(const struct run *run)
 {
-    struct ipc_event event = {0};
+    struct ipc_event event = {};
 
     return recv(run->fd, &event, sizeof event, 0) <= 0 ? -1
                                                        : (int)strtol(event.bytes + 4, nullptr, 10);
@@ -162,7 +162,7 @@ static void test_an_engine_that_dies_unread_loses_nothing(void **state)
 
     write_run(place, 1, 3);
     run = start(place);
-    assert_int_equal(recv(run.fd, &(char){0}, 1, MSG_PEEK), 1);
+    assert_int_equal(recv(run.fd, &(char){}, 1, MSG_PEEK), 1);
     tell(&run, 4);
     while (unread > 0)
         assert_int_equal(ioctl(run.fd, SIOCOUTQ, &unread), 0);

@@ -51,7 +51,7 @@ static void test_retry_after_holds_for_later_messages_but_not_for_another_url(vo
 {
     assert_int_equal(settle((struct reply){.status = 429, .retry_after_s = UINT64_MAX}, 1), 60);
     assert_int_equal(settle((struct reply){.status = 429, .retry_after_s = 30}, 1), 30);
-    spool_add(&spool, &(struct bulletin){0}, 2 * NS_PER_S);
+    spool_add(&spool, &(struct bulletin){}, 2 * NS_PER_S);
     assert_int_equal(spool_due_ns(&spool), 31 * NS_PER_S);
     spool_change_receiver(&spool);
     assert_int_equal(spool_due_ns(&spool), 0);

@@ -236,7 +236,7 @@ static void test_an_overheard_beacon_is_only_what_came_and_fits(void **)
     for (size_t head = 28; head <= 48; head += 20)
         for (size_t length = 0; length < 80; length++)
             for (size_t claimed = 0; claimed < 40; claimed++) {
-                uint8_t packet[80] = {0};
+                uint8_t packet[80] = {};
                 uint8_t payload[16];
                 const bool is_whole =
                     claimed >= 8 && claimed - 8 <= sizeof(payload) && head + claimed - 8 <= length;

@@ -180,7 +180,7 @@ static void the_oldest_address_stays_unless_another_has_it_or_the_gateway_in_its
     assert_needed(found, "main address");
     host.gateway_ipv4 = parse("192.168.9.254", 32);
     assert_deletable(found);
-    host.gateway_ipv4 = (struct conf_address){0};
+    host.gateway_ipv4 = (struct conf_address){};
     (void)add(ETH0, "10.0.0.1", 24);
     assert_deletable(found);
 }

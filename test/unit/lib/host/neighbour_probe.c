@@ -17,7 +17,7 @@ static const struct frame_binding router = {
 /* Returns a probe whose two unicasts went unanswered, and which has just broadcast. */
 static struct neighbour_probe after_silence(void)
 {
-    struct neighbour_probe probe = {0};
+    struct neighbour_probe probe = {};
 
     neighbour_probe_aim(&probe, &router.address, router.mac);
     assert_non_null(neighbour_probe_next(&probe));
@@ -28,7 +28,7 @@ static struct neighbour_probe after_silence(void)
 
 static void test_a_host_that_replies_gets_one_broadcast_and_then_unicasts(void **)
 {
-    struct neighbour_probe probe = {0};
+    struct neighbour_probe probe = {};
 
     for (unsigned i = 0; i < 10; i++) {
         neighbour_probe_aim(&probe, &router.address, nullptr);

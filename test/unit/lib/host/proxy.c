@@ -20,7 +20,7 @@ static void test_a_suspect_must_itself_reply_for_both_samples(void **)
     const struct frame_binding first = reply(1, 228);
     const struct frame_binding second = reply(1, 36);
     const struct frame_binding others[] = {first, first, reply(2, 36), reply(1, 100)};
-    struct proxy_suspects suspects = {0};
+    struct proxy_suspects suspects = {};
     struct proxy_suspect *suspect = proxy_add_suspect(&suspects, first.mac, 1);
 
     suspect->samples = (struct proxy_samples){2, {first.address, second.address}};
@@ -34,9 +34,9 @@ static void test_a_suspect_must_itself_reply_for_both_samples(void **)
 
 static void test_a_new_suspect_replaces_its_former_entry_or_the_oldest(void **)
 {
-    struct proxy_suspects suspects = {0};
+    struct proxy_suspects suspects = {};
 
-    assert_null(proxy_find_suspect(&suspects, (const uint8_t[FRAME_MAC_BYTES]){0}));
+    assert_null(proxy_find_suspect(&suspects, (const uint8_t[FRAME_MAC_BYTES]){}));
     for (uint8_t host = 1; host <= PROXY_SUSPECTS_MAX; host++)
         (void)proxy_add_suspect(&suspects, reply(host, 0).mac, host);
     assert_null(proxy_add_suspect(&suspects, reply(1, 0).mac, PROXY_RETEST_NS));

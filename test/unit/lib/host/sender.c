@@ -93,7 +93,7 @@ static void test_an_ipv6_host_is_not_probed_without_a_usable_address(void **)
     };
     const struct conf_address router = parse("fe80::1");
     const struct sender_probe probe = {SENDER_FOR_HOST, &router, nullptr};
-    struct sender sender = {0};
+    struct sender sender = {};
     struct frame frame;
 
     conf.addresses[conf.address_count++] = parse("fd00::100");

@@ -62,7 +62,7 @@ static void test_carp_is_told_from_vrrp_by_its_length_and_says_no_address(void *
 
 static void test_vrrp_over_ipv6_gives_ipv6_addresses(void **)
 {
-    uint8_t packet[IPV6_HEADER + 8 + 16] = {0};
+    uint8_t packet[IPV6_HEADER + 8 + 16] = {};
     struct vrrp_advert speaker;
 
     packet[0] = 0x60;

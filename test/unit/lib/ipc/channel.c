@@ -69,7 +69,7 @@ static void test_keys_arrive_whole_or_the_message_is_invalid(void **state)
     const struct pair *pair = *state;
     struct ipc_order order = {.type = IPC_PARENT_KEYS};
     char sent[] = "abcdefgh";
-    char got[sizeof(sent) - 1] = {0};
+    char got[sizeof(sent) - 1] = {};
 
     for (size_t length = 0; length <= sizeof(sent); length++) {
         assert_int_equal(

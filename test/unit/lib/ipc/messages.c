@@ -203,7 +203,7 @@ static void test_a_last_will_is_for_another_node_and_of_its_size(void **)
 static void test_a_message_of_another_length_is_not_valid(void **)
 {
     const struct ipc_message message = {.type = IPC_STOPPED};
-    char bytes[2 * sizeof(message)] = {0};
+    char bytes[2 * sizeof(message)] = {};
 
     memcpy(bytes, &message, sizeof(message));
     for (size_t length = 0; length < sizeof(bytes); length++)
@@ -241,7 +241,7 @@ static void test_a_message_arrives_as_it_was_sent(void **)
 
 static void test_a_datagram_that_is_too_long_shows_its_length(void **)
 {
-    const char bytes[sizeof(struct ipc_message) + 8] = {0};
+    const char bytes[sizeof(struct ipc_message) + 8] = {};
     struct ipc_message received;
     int ends[2];
 

@@ -39,7 +39,7 @@ static bool is_locked(void *address)
 static bool confine(rlim_t soft, rlim_t hard)
 {
     struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
-    struct __user_cap_data_struct none[2] = {0};
+    struct __user_cap_data_struct none[2] = {};
 
     return setrlimit(RLIMIT_MEMLOCK, &(struct rlimit){soft, hard}) == 0 &&
            syscall(SYS_capset, &header, none) == 0;

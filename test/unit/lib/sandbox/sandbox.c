@@ -80,7 +80,7 @@ static void enter_with(int (*filter)(const struct sandbox_list *), struct sandbo
 
 static void enter(void)
 {
-    enter_with(sandbox_filter_calls, (struct sandbox_call){SYS_getppid, {{0}}});
+    enter_with(sandbox_filter_calls, (struct sandbox_call){SYS_getppid, {}});
 }
 
 static void assert_named(void (*child)(void), const char *name)
@@ -281,7 +281,7 @@ static void test_opening_or_looking_up_a_path_fails_and_is_not_fatal(void **)
 
 static void child_may_open(void)
 {
-    enter_with(sandbox_filter_calls, (struct sandbox_call){SYS_openat, {{0}}});
+    enter_with(sandbox_filter_calls, (struct sandbox_call){SYS_openat, {}});
     must(openat(AT_FDCWD, "/dev/null", O_WRONLY | O_CLOEXEC) >= 0, "openat");
     MUST_FAIL(access("/", F_OK), EACCES);
 }

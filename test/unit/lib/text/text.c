@@ -82,7 +82,7 @@ static void test_paths_and_names_are_no_secrets(void **)
 
 static void test_random_keys_are_recognized_without_their_padding_and_in_hex(void **)
 {
-    static const unsigned char seed[randombytes_SEEDBYTES] = {0};
+    static const unsigned char seed[randombytes_SEEDBYTES] = {};
     static unsigned char keys[2000][32];
     char text[65];
 

@@ -94,7 +94,7 @@ static void step(struct bus *bus, uint8_t node, struct event event)
     *actions = self->actions;
     struct datagram(*datagrams)[EGRESS_DATAGRAMS_MAX] = calloc(NODES, sizeof *datagrams);
     assert_non_null(datagrams);
-    unsigned counts[NODES] = {0};
+    unsigned counts[NODES] = {};
     for (uint8_t to = 0; to < NODES; to++) {
         if ((actions->send & (UINT64_C(1) << to)) != 0) {
             counts[to] = wire_egress(self->wire, self->core, to, &actions->out[to], datagrams[to]);

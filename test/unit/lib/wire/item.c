@@ -31,7 +31,7 @@ struct items_case {
 };
 
 static const struct items_case items_cases[] = {
-    {"nothing", 0, {0}, DROP_MALFORMED},
+    {"nothing", 0, {}, DROP_MALFORMED},
     {"an array of 2^28 elements", 5, {0xDD, 0x10, 0x00, 0x00, 0x00}, DROP_MALFORMED},
     {"an array of 65535 elements", 3, {0xDC, 0xFF, 0xFF}, DROP_MALFORMED},
     {"an answer", 3, {0x92, 0x02, 0x07}, DROP_NONE},

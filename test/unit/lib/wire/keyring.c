@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-static const uint8_t no_seed[KEY_BYTES] = {0};
+static const uint8_t no_seed[KEY_BYTES] = {};
 
 static void from_hex(const char *hex, uint8_t *ret, size_t length)
 {

@@ -22,7 +22,7 @@ struct ip_address convert_to_ip(const struct conf_address *address);
 struct conf_address convert_from_ip(const struct ip_address *address);
 const char *convert_ip_to_text(const struct ip_address *ip, char text[static CONF_ADDRESS_TEXT]);
 /* Like CONF_ADDRESS_STRING(). */
-#define CONVERT_IP_STRING(ip) convert_ip_to_text(ip, (char[CONF_ADDRESS_TEXT]){0})
+#define CONVERT_IP_STRING(ip) convert_ip_to_text(ip, (char[CONF_ADDRESS_TEXT]){})
 
 void convert_to_discovery(const struct conf *conf, uint8_t self, struct discovery_config *ret);
 

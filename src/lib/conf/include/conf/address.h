@@ -17,10 +17,10 @@ const char *conf_mac_text(const uint8_t mac[static CONF_MAC_BYTES], char *text);
 const char *conf_route_text(const struct conf_route *route, char *text);
 
 /* The same texts for use as arguments. They live until the end of the enclosing block. */
-#define CONF_ADDRESS_STRING(address) conf_address_text(address, false, (char[CONF_ADDRESS_TEXT]){0})
-#define CONF_NETWORK_STRING(address) conf_address_text(address, true, (char[CONF_ADDRESS_TEXT]){0})
-#define CONF_MAC_STRING(mac)         conf_mac_text(mac, (char[CONF_MAC_TEXT]){0})
-#define CONF_ROUTE_STRING(route)     conf_route_text(route, (char[CONF_ROUTE_TEXT]){0})
+#define CONF_ADDRESS_STRING(address) conf_address_text(address, false, (char[CONF_ADDRESS_TEXT]){})
+#define CONF_NETWORK_STRING(address) conf_address_text(address, true, (char[CONF_ADDRESS_TEXT]){})
+#define CONF_MAC_STRING(mac)         conf_mac_text(mac, (char[CONF_MAC_TEXT]){})
+#define CONF_ROUTE_STRING(route)     conf_route_text(route, (char[CONF_ROUTE_TEXT]){})
 
 /* Returns true if the routes collide in the kernel, which identifies them by network and metric. */
 bool conf_route_is_same(const struct conf_route *a, const struct conf_route *b);

@@ -12,7 +12,7 @@
 
 static void expect_address(const char *text, bool has_note)
 {
-    struct arena arena = {0};
+    struct arena arena = {};
     struct notes notes = {.arena = &arena};
     struct containers all = {.notes = &notes};
     struct container_hosts hosts;

@@ -196,7 +196,7 @@ static void test_commands_are_printed_as_the_host_can_run_them(void **)
 static void test_docker_exec_is_in_each_command_or_in_one_footnote(void **)
 {
     struct snapshot *facts = snapshot_parse(nullptr);
-    struct advice_footnote footnote = {0};
+    struct advice_footnote footnote = {};
 
     facts->container = true;
     assert_string_equal(advice_run(facts, RUN_DOCTOR, "n2").text,

@@ -47,7 +47,7 @@ struct fixture {
 
 static void set_up(struct fixture *fixture)
 {
-    *fixture = (struct fixture){0};
+    *fixture = (struct fixture){};
     assert_int_equal(uv_loop_init(&fixture->loop), 0);
     assert_int_equal(uv_timer_init(&fixture->loop, &fixture->timer), 0);
     fixture->fetcher = fetcher_new(&fixture->loop);

@@ -60,7 +60,7 @@ struct poll {
 
 static void expect_reports(const struct poll *polls, size_t count)
 {
-    struct unit_history history = {0};
+    struct unit_history history = {};
 
     for (size_t i = 0; i < count; i++)
         assert_int_equal(unit_history_judge(&history, polls[i].units), polls[i].report);

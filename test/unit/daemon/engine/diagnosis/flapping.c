@@ -16,7 +16,7 @@ static struct mono at(uint64_t seconds)
 /* Fails for a second, at each multiple of `gap_s`. */
 static struct flapping fail_every(uint64_t gap_s, unsigned times)
 {
-    struct flapping ret = {0};
+    struct flapping ret = {};
 
     for (unsigned i = 1; i <= times; i++) {
         flapping_observe(&ret, true, at(i * gap_s));
@@ -44,7 +44,7 @@ static void test_flapping_begins_and_ends_as_the_manual_says(void **)
 
 static void test_nodes_that_fail_in_turn_are_one_incident(void **)
 {
-    struct flapping flapping = {0};
+    struct flapping flapping = {};
 
     for (unsigned node = 0; node < 5; node++) {
         flapping_add(&flapping, (struct failures){.holders = 1U << node}, at(node));

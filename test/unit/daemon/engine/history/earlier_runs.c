@@ -52,7 +52,7 @@ static void read_all(struct earlier_runs *runs, struct event ret[static 3])
         assert_true(earlier_runs_next(runs, &ret[vip]));
         assert_int_equal(ret[vip].recall.vip, vip);
     }
-    assert_false(earlier_runs_next(runs, &(struct event){0}));
+    assert_false(earlier_runs_next(runs, &(struct event){}));
 }
 
 static void test_vips_are_ordered_by_when_this_node_last_held_them(void **)

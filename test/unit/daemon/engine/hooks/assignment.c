@@ -261,7 +261,7 @@ static void fight(struct holder *first, struct holder *second, const struct hold
 {
     struct holder *const holders[] = {first, second};
     const struct holder *owner = second;
-    unsigned moves[2] = {0};
+    unsigned moves[2] = {};
     unsigned won_s = 0;
 
     end_call(first, &moved);
@@ -309,7 +309,7 @@ static void test_even_a_winner_backs_off_from_another_program(void **)
 
 static void test_a_former_holder_knows_that_the_vip_needs_an_assignment(void **)
 {
-    const struct assignment never_held = {0};
+    const struct assignment never_held = {};
     const struct assignment in_cloud = {.subject.is_cloud = true};
     struct vip_view view = {.state = VIP_STANDBY, .holder = 1};
     struct holder holder = settled_holder(2, 0);

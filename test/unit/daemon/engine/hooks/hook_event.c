@@ -20,7 +20,7 @@ static const struct conf conf = {
     .nodes = {{.name = "one"}, {.name = "two"}},
     .vips = {{.name = "web", .address_first = 0, .address_count = 1},
              {.name = "mail", .address_first = 1, .address_count = 2}},
-    .addresses = {{AF_INET, 32, {10, 0, 0, 1}}, {AF_INET, 32, {10, 0, 0, 2}}, {AF_INET6, 128, {0}}},
+    .addresses = {{AF_INET, 32, {10, 0, 0, 1}}, {AF_INET, 32, {10, 0, 0, 2}}, {AF_INET6, 128, {}}},
     .checks = {{.name = "up"}},
 };
 

@@ -19,7 +19,7 @@ static struct mono at(unsigned seconds)
 
 static void test_a_restart_is_not_reported(void **)
 {
-    struct absences absences = {0};
+    struct absences absences = {};
 
     assert_false(absences_note(&absences, "b", MEMBER_LEFT, at(1)));
     assert_null(absences_next_lost(&absences, &with_b, at(10)));
@@ -30,7 +30,7 @@ static void test_a_restart_is_not_reported(void **)
 
 static void test_a_loss_and_a_return_are_reported_once(void **)
 {
-    struct absences absences = {0};
+    struct absences absences = {};
 
     assert_false(absences_note(&absences, "b", MEMBER_DEAD, at(1)));
     assert_false(absences_note(&absences, "b", MEMBER_DEAD, at(9)));
@@ -43,7 +43,7 @@ static void test_a_loss_and_a_return_are_reported_once(void **)
 
 static void test_a_node_that_becomes_responsible_late_reports_only_the_return(void **)
 {
-    struct absences absences = {0};
+    struct absences absences = {};
 
     assert_false(absences_note(&absences, "b", MEMBER_DEAD, at(1)));
     assert_non_null(absences_next_lost(&absences, &with_b, at(25)));
@@ -55,7 +55,7 @@ static void test_a_node_that_becomes_responsible_late_reports_only_the_return(vo
 
 static void test_a_forgotten_node_is_lost_only_if_it_died(void **)
 {
-    struct absences absences = {0};
+    struct absences absences = {};
 
     assert_false(absences_note(&absences, "b", MEMBER_LEFT, at(1)));
     assert_null(absences_next_lost(&absences, &without_b, at(11)));
@@ -68,7 +68,7 @@ static void test_a_forgotten_node_is_lost_only_if_it_died(void **)
 
 static void test_the_oldest_absence_makes_room(void **)
 {
-    struct absences absences = {0};
+    struct absences absences = {};
     char name[16];
 
     for (unsigned i = 0; i <= NODES_MAX; i++) {

@@ -29,7 +29,7 @@ static const char *told(struct vrrp_state *state, struct vrrp_facts facts, uint6
 
 static void test_each_state_is_told_once_and_a_fault_ends_in_backup(void **)
 {
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     assert_string_equal(told(&state, STARTING, 1), "");
     assert_string_equal(told(&state, STANDBY, 2), "B");
@@ -41,7 +41,7 @@ static void test_each_state_is_told_once_and_a_fault_ends_in_backup(void **)
 
 static void test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended(void **)
 {
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     assert_string_equal(told(&state, FOREIGN, 1), "");
     assert_string_equal(told(&state, STANDBY, 1000), "");
@@ -53,7 +53,7 @@ static void test_nothing_is_told_until_the_stop_script_of_keepalived_has_ended(v
 
 static void test_without_a_stop_script_nothing_waits(void **)
 {
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     assert_string_equal(told(&state, (struct vrrp_facts){.is_foreign = true}, 1), "");
     assert_string_equal(told(&state, (struct vrrp_facts){.holds = true}, 2), "M");
@@ -64,7 +64,7 @@ static void test_without_a_stop_script_nothing_waits(void **)
 static void test_the_former_master_gets_only_master_once_keepalived_has_stopped(void **)
 {
     const struct vrrp_facts stopping = {.holds = true, .is_migrating = true};
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     assert_string_equal(told(&state, HERE, 1), "");
     assert_string_equal(told(&state, FAULTY, 1000), ""); /* its own failed claim */
@@ -82,7 +82,7 @@ static void test_the_former_master_gets_only_master_once_keepalived_has_stopped(
 
 static void test_a_check_that_fails_during_the_switch_gives_fault(void **)
 {
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     assert_string_equal(told(&state, HERE, 1), "");
     assert_string_equal(told(&state, FAULTY, 1000), "");
@@ -93,7 +93,7 @@ static void test_a_check_that_fails_during_the_switch_gives_fault(void **)
 
 static void test_only_the_host_of_keepalived_waits_for_the_migration(void **)
 {
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     assert_string_equal(told(&state, (struct vrrp_facts){.is_foreign = true}, 1), "");
     assert_string_equal(told(&state, (struct vrrp_facts){.is_migrating = true}, 2), "B");
@@ -102,7 +102,7 @@ static void test_only_the_host_of_keepalived_waits_for_the_migration(void **)
 /* A deadline that stayed would wake the engine without end. */
 static void test_a_reload_that_excludes_the_node_ends_the_wait(void **)
 {
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     assert_string_equal(told(&state, HERE, 1), "");
     assert_string_equal(told(&state, STANDBY, 2), "");
@@ -113,7 +113,7 @@ static void test_a_reload_that_excludes_the_node_ends_the_wait(void **)
 static void test_a_holder_that_is_met_before_it_is_heard_repeats_no_call(void **)
 {
     struct vrrp_facts unheard = FOREIGN;
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     unheard.is_elsewhere = true;
     assert_string_equal(told(&state, STANDBY, 1), "B");
@@ -125,7 +125,7 @@ static void test_a_holder_that_is_met_before_it_is_heard_repeats_no_call(void **
 static void test_a_node_that_may_not_hold_the_vip_is_told_nothing(void **)
 {
     const struct vrrp_facts excluded = {.is_excluded = true};
-    struct vrrp_state state = {0};
+    struct vrrp_state state = {};
 
     assert_string_equal(told(&state, excluded, 1), "");
     assert_string_equal(

@@ -97,7 +97,7 @@ static void release(struct pair *pair)
 static struct ipc_preserve_order newest_order(const struct pair *pair)
 {
     union ipc_preserve_message message;
-    struct ipc_preserve_order ret = {0};
+    struct ipc_preserve_order ret = {};
     long length;
 
     while ((length = ipc_receive_raw(pair->process, &message, sizeof message)) > 0) {

@@ -548,7 +548,7 @@ static void test_an_ending_server_gives_up_on_a_silent_client(void **)
     const uint64_t began_ms = uv_now(&server.loop);
     control_finish(&server.control);
     assert_in_range(uv_now(&server.loop) - began_ms, CONTROL_FINISH_MS, CONTROL_TIMEOUT_MS - 1000);
-    assert_int_equal(recv(silent, &(char){0}, 1, 0), 0);
+    assert_int_equal(recv(silent, &(char){}, 1, 0), 0);
     (void)close(silent);
     close_server(&server);
 }

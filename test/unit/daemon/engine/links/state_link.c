@@ -50,7 +50,7 @@ static uint64_t expect_order(const struct pair *pair, const char *text)
 
     assert_int_equal(ipc_receive_raw(pair->fds[1], &order, sizeof order), sizeof order);
     assert_string_equal(order.text, text);
-    assert_int_equal(ipc_receive_raw(pair->fds[1], &(char){0}, 1), -EAGAIN);
+    assert_int_equal(ipc_receive_raw(pair->fds[1], &(char){}, 1), -EAGAIN);
     return order.sequence;
 }
 

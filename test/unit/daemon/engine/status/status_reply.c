@@ -356,7 +356,7 @@ struct row {
 };
 #define KEY_OF(key, ...) #key
 #define ROW(kind, ...)   {KEY_OF(__VA_ARGS__, ), TYPES_##kind},
-#define ROWS(object)     ((const struct row[]){STATUS_##object(ROW){0}})
+#define ROWS(object)     ((const struct row[]){STATUS_##object(ROW){}})
 
 static void assert_schema(const msgpack_object *map, const struct row *rows)
 {

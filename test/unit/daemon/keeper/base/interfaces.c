@@ -59,7 +59,7 @@ static void look_until_told(const struct fixture *fixture)
 /* The engine is told so of the first VIP next; the second one is on the same interface. */
 static void expect_link(const struct fixture *fixture, enum ipc_link state, const char *interface)
 {
-    struct ipc_message message = {0};
+    struct ipc_message message = {};
 
     assert_int_equal(ipc_receive_raw(fixture->engine, &message, sizeof(message)), sizeof(message));
     assert_int_equal(message.type, IPC_LINK);

@@ -81,7 +81,7 @@ static void assert_copies(int fd, uint8_t node, const char *from, uint16_t port)
         assert_int_equal(sender.sin_addr.s_addr, expected.sin_addr.s_addr);
         assert_int_equal(sender.sin_port, expected.sin_port);
     }
-    assert_int_equal(recv(fd, &(char){0}, 1, 0), -1);
+    assert_int_equal(recv(fd, &(char){}, 1, 0), -1);
     assert_int_equal(errno, EAGAIN);
 }
 
@@ -114,7 +114,7 @@ static void test_each_node_gets_its_own_three_times_over_every_path(void **)
 static void test_nothing_goes_to_whom_no_will_was_deposited_for(void **)
 {
     struct conf conf = {.interval_ns = 10000000};
-    struct will will = {0};
+    struct will will = {};
     int fd;
 
     will_close(&will); /* never opened */
@@ -123,7 +123,7 @@ static void test_nothing_goes_to_whom_no_will_was_deposited_for(void **)
     fd = listen_on("127.0.0.2", &conf.port);
     assert_int_equal(will_open(&will, &conf, 0), 0);
     assert_int_equal(will_send(&will), 0);
-    assert_int_equal(recv(fd, &(char){0}, 1, 0), -1);
+    assert_int_equal(recv(fd, &(char){}, 1, 0), -1);
     will_close(&will);
     (void)close(fd);
 }
@@ -131,7 +131,7 @@ static void test_nothing_goes_to_whom_no_will_was_deposited_for(void **)
 static void test_a_later_will_replaces_the_one_before_and_a_taken_port_costs_only_the_port(void **)
 {
     struct conf conf = {.interval_ns = 10000000};
-    struct will will = {0};
+    struct will will = {};
     struct ipc_will one = will_for(1);
     uint8_t bytes[64];
     int taken;

@@ -45,7 +45,7 @@ static bool is_there(const char *words)
 /* What the engine is told next of that route. */
 static int32_t expect_error(const struct fixture *fixture, unsigned route)
 {
-    struct ipc_message message = {0};
+    struct ipc_message message = {};
 
     while (message.type != IPC_ROUTE)
         assert_int_equal(ipc_receive_raw(fixture->engine, &message, sizeof(message)),

@@ -13,7 +13,7 @@
 static void test_a_packet_counts_for_a_whole_second_and_little_longer(void **)
 {
     for (uint64_t at_ns = 0; at_ns < 3 * NS_PER_S; at_ns += 7 * NS_PER_MS) {
-        struct pace pace = {0};
+        struct pace pace = {};
 
         pace_add(&pace, at_ns, 3);
         pace_add(&pace, at_ns + 500 * NS_PER_MS, 2);

@@ -35,7 +35,7 @@ static uint64_t attempt(struct port_security *test, enum network network)
 
 static struct port_security open_port(void)
 {
-    struct port_security test = {0};
+    struct port_security test = {};
 
     (void)attempt(&test, PASSES_ALL);
     return test;
@@ -43,14 +43,14 @@ static struct port_security open_port(void)
 
 static void test_one_packet_shows_that_a_port_is_open(void **)
 {
-    assert_false(port_security_attempt(&(struct port_security){0}, 0));
+    assert_false(port_security_attempt(&(struct port_security){}, 0));
     assert_int_equal(open_port().result, SENDER_PORT_OPEN);
     assert_int_equal(open_port().next_ns, CLOCK_NEVER_NS);
 }
 
 static void test_a_filter_is_found_quickly_and_so_is_its_end(void **)
 {
-    struct port_security test = {0};
+    struct port_security test = {};
 
     (void)attempt(&test, DROPS_ANONYMOUS);
     assert_int_equal(attempt(&test, DROPS_ANONYMOUS), 125 * NS_PER_MS);
@@ -63,7 +63,7 @@ static void test_a_filter_is_found_quickly_and_so_is_its_end(void **)
 
 static void test_silence_changes_no_result_and_slows_the_attempts(void **)
 {
-    struct port_security tests[] = {{0}, open_port()};
+    struct port_security tests[] = {{}, open_port()};
 
     port_security_prompt(&tests[1], NS_PER_S);
     for (unsigned i = 0; i < 5; i++) {
@@ -90,7 +90,7 @@ static void test_an_open_port_counts_as_filtered_only_after_three_losses(void **
 static void test_an_answered_probe_cancels_a_test_but_replaces_none(void **)
 {
     struct port_security open = open_port();
-    struct port_security untested = {0};
+    struct port_security untested = {};
 
     port_security_prompt(&open, NS_PER_S);
     port_security_reassure(&open);

@@ -88,7 +88,7 @@ static void expect_probe(const struct cable *cable, uint32_t address)
 
 static struct ipc_message next_message(const struct cable *cable, enum ipc_type type)
 {
-    struct ipc_message message = {0};
+    struct ipc_message message = {};
 
     assert_int_equal(ipc_receive_raw(cable->fixture->engine, &message, sizeof(message)),
                      sizeof(message));

@@ -15,7 +15,7 @@
 
 static void read_text(const char *text, struct conf *ret)
 {
-    struct conf_error error = {0};
+    struct conf_error error = {};
     char variable[512];
 
     (void)snprintf(variable, sizeof variable, "VIPGOSSIP_CONFIG=cluster = c\n%s", text);

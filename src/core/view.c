@@ -78,7 +78,7 @@ void core_view_vip(const struct core *core, uint8_t vip, struct mono now, struct
     if (holder == core->config.self)
         ret->assigned = arbiter->assigned;
     else if (holder != NODE_NONE)
-        ret->assigned = (enum assigned)members_entry(core, holder, vip)->assigned;
+        ret->assigned = members_entry(core, holder, vip)->assigned;
     view_conflict(core, vip, now, ret);
     preserve_view(core, vip, now, ret);
     __builtin_memcpy(ret->answered_mac, arbiter->answered_mac, sizeof ret->answered_mac);

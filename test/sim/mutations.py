@@ -293,8 +293,8 @@ QUORUM = {
     "a voter promises to everybody": {"core/quorum/lease.c": [(
         "    if (lease_is_promised(promise, vote_now) &&", "    if (false &&")]},
     "a fault is told while the address may be there": {"core/holding/own.c": [(
-        "(uint8_t)own_state(core, vip)",
-        "(uint8_t)arbiter->state")]},
+        "own_state(core, vip)",
+        "arbiter->state")]},
     "released though the kernel has not": {"core/holding/address.c": [(
         "    arbiter->removing = false;\n    arbiter->in_kernel = true;\n"
         "    arbiter->error = error;",

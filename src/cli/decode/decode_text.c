@@ -163,12 +163,12 @@ static void print_vip(const struct decode_text *text, const struct record_vip *v
     decode_text_line(text, "",
                      "vip %s %s, %s%s, mode %s, priority %u, lease %" PRIu32
                      " ms, addresses %08" PRIx32 ", elects %s, released to %s%s%s%s",
-                     vip_name(text, vip->vip).text, vip_state_name((enum vip_state)vip->state),
-                     ready[vip->ready], vip->unhealthy != 0 ? ", unhealthy" : "", modes[vip->mode],
+                     vip_name(text, vip->vip).text, vip_state_name(vip->state), ready[vip->ready],
+                     vip->unhealthy != 0 ? ", unhealthy" : "", modes[vip->mode],
                      (unsigned)vip->priority, vip->lease_ms, vip->addresses,
                      node_name(text, vip->elects).text, node_name(text, vip->released_to).text,
                      kept, is_assigned ? ", assignment " : "",
-                     is_assigned ? assigned_name((enum assigned)vip->assigned) : "");
+                     is_assigned ? assigned_name(vip->assigned) : "");
     if (vip->service != ID_NONE && vip->waiting_since == 0)
         decode_text_line(text, "", "  service %08" PRIx32 " has the address", vip->service);
     else if (vip->service != ID_NONE)
@@ -196,8 +196,7 @@ static void print_swarm(const struct decode_text *text, const struct record_swar
     if (swarm->availability == AVAILABILITY_UNKNOWN && swarm->coverage == SWARM_REPORT_NONE)
         return;
     decode_text_line(text, "", "in its swarm: %s; %s, index %" PRIu32,
-                     availability_name((enum availability)swarm->availability),
-                     words[swarm->coverage], swarm->index);
+                     availability_name(swarm->availability), words[swarm->coverage], swarm->index);
     for (unsigned i = 0; i < swarm->exception_count; i++)
         decode_text_line(
             text, "", "key %016" PRIx64 ": %s", swarm->exceptions[i] & ~EXCEPTION_AVAILABILITY,

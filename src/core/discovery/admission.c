@@ -355,7 +355,7 @@ void admission_handle_beacon(struct discovery *discovery, const struct beacon *b
     reply->wants_reply = asks;
     reply->lists_members =
         refusal.why == REFUSAL_NONE && beacon->digest != roster_digest(discovery);
-    reply->refusal = (uint8_t)refusal.why;
+    reply->refusal = refusal.why;
     reply->name_user = refusal.name_user;
 }
 

@@ -228,7 +228,7 @@ struct record_delay delay_record_field(const struct core *core, uint8_t vip,
     const struct delay_finding finding = delay_find(core, vip, group);
     struct record_delay ret = {};
     if (is_noticeable(core, vip, group, &finding)) {
-        ret.kind = (uint8_t)finding.kind;
+        ret.kind = finding.kind;
         ret.seconds = (uint16_t)((mono_elapsed(finding.until, core->now) - 1) / NS_PER_S + 1);
     }
     if (!entry_has_vip(&core->draft.vips[vip]))

@@ -185,7 +185,7 @@ void swarm_compose(struct core *core, struct record *draft, uint16_t most)
     struct record_swarm *published = &draft->swarm;
     bool is_whole = report->count <= most;
     uint16_t count = is_whole ? report->count : most;
-    published->availability = (uint8_t)swarm->availability;
+    published->availability = swarm->availability;
     published->coverage = SWARM_REPORT_NONE;
     published->index = 0;
     published->exception_count = 0;

@@ -43,7 +43,7 @@ static struct vote vote_of(const struct core *core, uint8_t vip, enum vote_answe
                            uint64_t rest_ns)
 {
     return (struct vote){.vip = core->config.vips[vip].id,
-                         .answer = (uint8_t)answer,
+                         .answer = answer,
                          .rest_ms = (uint32_t)((rest_ns + NS_PER_MS - 1) / NS_PER_MS)};
 }
 

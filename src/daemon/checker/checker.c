@@ -204,7 +204,7 @@ static void apply_setup(struct checker *checker, int fd)
         checker->hook.generation = setup->generation;
         checker->hook.is_in_container = (setup->deployment & IPC_IN_CONTAINER) != 0;
         checker->hook.node = setup->conf.nodes[setup->self].name;
-        log_set_level(setup->verbose ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
+        log_set_level(setup->verbose ? LOG_LEVEL_DEBUG : setup->conf.log_level);
         free(former);
     } else {
         free(setup);

@@ -78,7 +78,7 @@ int main(void)
     struct ipc_setup *setup = read_setup();
     if (setup == nullptr)
         return 1;
-    log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
+    log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : setup->conf.log_level);
     if (setup->waits == 0) {
         descriptors.events = IPC_FD_EVENTS;
         descriptors.connections = IPC_FD_CONNECTIONS;

@@ -60,9 +60,8 @@ static int fork_named(struct parent *parent, struct child *child, const struct c
     const int result = child_fork(child, inherited);
 
     if (result == 0) {
-        log_open(child->name, parent->setup->verbose
-                                  ? LOG_LEVEL_DEBUG
-                                  : (enum log_level)parent->setup->conf.log_level);
+        log_open(child->name,
+                 parent->setup->verbose ? LOG_LEVEL_DEBUG : parent->setup->conf.log_level);
         launch_set_title(parent->title, child->name);
     }
     return result;

@@ -88,7 +88,7 @@ static int run(const struct options *options, struct ipc_setup *setup, struct la
     conf_environment_notes(file, reload_log_note, nullptr);
     if (file == nullptr)
         locate_adapt_conf(conf);
-    log_set_level(options->verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
+    log_set_level(options->verbose ? LOG_LEVEL_DEBUG : conf->log_level);
     setup->verbose = options->verbose;
     return start_daemon(setup, file, title);
 }

@@ -301,7 +301,7 @@ void naming_step(struct parent *parent)
         return;
     *conf = setup->conf;
     if (has_new_host_name(conf, name) &&
-        conf_name_is_better(conf, setup->self, name, (enum conf_activity)naming->activity) &&
+        conf_name_is_better(conf, setup->self, name, naming->activity) &&
         adopt_host_name(conf, setup->self, name)) {
         log_notice("the host name has changed; node %s is now called %s", setup->conf.self_name,
                    conf->self_name);

@@ -72,9 +72,9 @@ struct members {
 };
 
 struct naming {
-    bool yields;       /* the engine asks to give up the name; see naming_step() */
-    uint32_t activity; /* the enum conf_activity value that the engine last reported */
-    uint64_t check_ns; /* when to read the host name again */
+    bool yields;                 /* the engine asks to give up the name; see naming_step() */
+    enum conf_activity activity; /* what the engine last reported */
+    uint64_t check_ns;           /* when to read the host name again */
     uint64_t follows_until_ns;
 };
 

@@ -368,7 +368,7 @@ static void commit(struct parent *parent)
     *parent->setup = offer->setup;
     parent->keys->current = parent->keys->next;
     children_reconfigure(parent, checker_fits);
-    log_set_level(offer->setup.verbose ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
+    log_set_level(offer->setup.verbose ? LOG_LEVEL_DEBUG : conf->log_level);
     if (offer->is_automatic != 0)
         return; /* the engine has logged the membership changes */
     seeds_begin(parent);

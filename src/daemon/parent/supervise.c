@@ -154,7 +154,7 @@ static void handle_message(struct parent *parent, const union child_message *mes
         held_record(&parent->held_file);
         break;
     case IPC_PARENT_ACTIVITY:
-        parent->naming.activity = (uint32_t)message->order.sequence;
+        parent->naming.activity = (enum conf_activity)message->order.sequence;
         break;
     default:
         break;

@@ -228,7 +228,7 @@ static bool parse_identity(char *text, void *arg)
     memcpy(ret->name, name, strlen(name));
     for (unsigned i = 0; i < CONF_NAME_STATUS_COUNT; i++) {
         if (strcmp(rest + 1, standings[i]) == 0) {
-            ret->name_status = (uint8_t)i;
+            ret->name_status = (enum conf_name_status)i;
             return true;
         }
     }

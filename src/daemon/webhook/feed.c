@@ -30,7 +30,7 @@ static struct item item_of(const struct ipc_hook_call *call, struct ipc_subject 
                               call->check},
     };
 
-    *ret = (struct ipc_subject){.kind = (uint8_t)meanings[call->event].kind};
+    *ret = (struct ipc_subject){.kind = meanings[call->event].kind};
     ipc_text_set(ret->name, sizeof ret->name, meanings[call->event].name);
     memcpy(ret->service, call->service, sizeof ret->service);
     return (struct item){

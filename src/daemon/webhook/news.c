@@ -30,7 +30,7 @@ struct topic *news_topic(struct news *news, enum subject_kind kind, const char *
         return nullptr;
     struct topic *topic = &news->topics[news->count++];
 
-    *topic = (struct topic){.subject.kind = (uint8_t)kind, .seen = CONDITION_UNKNOWN};
+    *topic = (struct topic){.subject.kind = kind, .seen = CONDITION_UNKNOWN};
     ipc_text_set(topic->subject.name, sizeof topic->subject.name, name);
     return topic;
 }
@@ -68,11 +68,11 @@ static void observe(struct news *news, const struct ipc_situation *now)
     unsigned kept = 0;
 
     for (unsigned i = 0; i < now->count; i++)
-        (void)news_topic(news, (enum subject_kind)now->subjects[i].kind, now->subjects[i].name);
+        (void)news_topic(news, now->subjects[i].kind, now->subjects[i].name);
     for (unsigned i = 0; i < news->count; i++) {
         struct topic *topic = &news->topics[i];
         const struct ipc_subject *subject =
-            ipc_find_subject(now, (enum subject_kind)topic->subject.kind, topic->subject.name);
+            ipc_find_subject(now, topic->subject.kind, topic->subject.name);
 
         if (subject != nullptr) {
             if (subject->kind == SUBJECT_NODE && subject->condition == CONDITION_FINE &&
@@ -136,8 +136,7 @@ static_assert(ITEM_KIND_COUNT <= 32, "topic.posted has a bit for each");
 
 void news_note_posted(struct news *news, const struct item *item)
 {
-    struct topic *topic =
-        news_topic(news, (enum subject_kind)item->subject->kind, item->subject->name);
+    struct topic *topic = news_topic(news, item->subject->kind, item->subject->name);
 
     if (topic != nullptr)
         topic->posted |= UINT32_C(1) << (item->kind == ITEM_GAINED ? ITEM_MOVED : item->kind);

@@ -182,7 +182,7 @@ static struct plan plan_flapping(const struct topic *topic, const struct ipc_sit
 static bool is_clear(const struct topic *topic)
 {
     return topic->seen != CONDITION_UNKNOWN &&
-           !(topic_is_vip(topic) && condition_is_served((enum condition)topic->subject.condition) &&
+           !(topic_is_vip(topic) && condition_is_served(topic->subject.condition) &&
              topic->subject.holder[0] == '\0');
 }
 

@@ -31,7 +31,7 @@ static enum condition relevant_condition(const struct topic *topic)
                    : CONDITION_FINE;
     if (subject->is_intended != 0)
         return CONDITION_FINE;
-    return (enum condition)subject->condition;
+    return subject->condition;
 }
 
 static void observe_condition(struct topic *topic, const struct ipc_situation *now)

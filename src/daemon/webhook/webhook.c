@@ -284,7 +284,7 @@ static void apply_setup(struct webhook *webhook)
     const char *url = conf_word(conf, &conf->webhook, 0);
     const char *proxy = conf_word(conf, &conf->webhook_proxy, 0);
 
-    log_set_level(webhook->setup.verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)conf->log_level);
+    log_set_level(webhook->setup.verbose != 0 ? LOG_LEVEL_DEBUG : conf->log_level);
     if (conf->webhook.count == 0) {
         webhook->exit_ns = 0;
     } else if (strcmp(webhook->url, url) != 0 || strcmp(webhook->proxy, proxy) != 0) {

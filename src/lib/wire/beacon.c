@@ -147,7 +147,7 @@ static enum drop read_beacon(struct keyring_span datagram, const struct header *
     ret->reply_nonce = read_up_to(&cursor, UINT64_MAX);
     ret->digest = (uint32_t)read_up_to(&cursor, UINT32_MAX);
     ret->flags = (uint8_t)read_up_to(&cursor, UINT8_MAX);
-    ret->refusal = (uint8_t)read_up_to(&cursor, REFUSAL_COUNT - 1);
+    ret->refusal = (enum refusal)read_up_to(&cursor, REFUSAL_COUNT - 1);
     read_address(&cursor, true, &ret->name_user);
     ret->contact_count =
         (uint8_t)cursor_array(&cursor, (struct cursor_range){0, BEACON_CONTACTS_MAX});

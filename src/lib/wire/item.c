@@ -276,7 +276,8 @@ static void decode_vote(struct cursor *cursor, struct vote *ret)
 {
     uint32_t elements = cursor_array(cursor, (struct cursor_range){VOTE_ELEMENTS, ELEMENTS_LIMIT});
     ret->vip = (uint32_t)cursor_uint(cursor, nonzero_id);
-    ret->answer = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, VOTE_ANSWER_COUNT - 1});
+    ret->answer =
+        (enum vote_answer)cursor_uint(cursor, (struct cursor_range){0, VOTE_ANSWER_COUNT - 1});
     ret->holder = (uint32_t)cursor_uint(cursor, any_id);
     ret->rest_ms = (uint32_t)cursor_uint(cursor, (struct cursor_range){0, ITEM_REST_MS_MAX});
     cursor_skip(cursor, elements - VOTE_ELEMENTS);

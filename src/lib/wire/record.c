@@ -270,9 +270,9 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     *ret = (struct record_vip){.vip = (uint32_t)cursor_uint(cursor, nonzero_id)};
     ret->addresses = (uint32_t)cursor_uint(cursor, any_u32);
     unsigned bits = (unsigned)cursor_uint(cursor, (struct cursor_range){0, STATE_BYTE_MAX});
-    ret->state = (uint8_t)(bits & STATE_MASK);
-    ret->ready = (uint8_t)(bits >> READY_SHIFT & READY_MASK);
-    ret->mode = (uint8_t)(bits >> MODE_SHIFT & MODE_MASK);
+    ret->state = (enum vip_state)(bits & STATE_MASK);
+    ret->ready = (enum vip_ready)(bits >> READY_SHIFT & READY_MASK);
+    ret->mode = (enum vip_mode)(bits >> MODE_SHIFT & MODE_MASK);
     ret->unhealthy = (uint8_t)(bits >> HEALTH_SHIFT & 1U);
     ret->drained = (uint8_t)(bits >> DRAIN_SHIFT);
     ret->priority = (uint8_t)cursor_uint(cursor, (struct cursor_range){1, UINT8_MAX});
@@ -282,7 +282,8 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     if (elements > VIP_ELEMENTS)
         ret->preserved = (uint16_t)cursor_uint(cursor, (struct cursor_range){0, UINT16_MAX});
     if (elements > VIP_ELEMENTS + 1)
-        ret->assigned = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, ASSIGNED_COUNT - 1});
+        ret->assigned =
+            (enum assigned)cursor_uint(cursor, (struct cursor_range){0, ASSIGNED_COUNT - 1});
     ret->service = elements > VIP_ELEMENTS + 2 ? (uint32_t)cursor_uint(cursor, any_id) : ID_NONE;
     ret->waiting_since = elements > VIP_ELEMENTS + 3 ? (uint32_t)cursor_uint(cursor, any_u32) : 0;
     if (elements > VIP_ELEMENTS + 4)
@@ -297,8 +298,8 @@ static void decode_swarm(struct cursor *cursor, struct record_swarm *ret)
 {
     uint32_t elements = cursor_array(cursor, (struct cursor_range){SWARM_ELEMENTS, ELEMENTS_LIMIT});
     unsigned bits = (unsigned)cursor_uint(cursor, (struct cursor_range){0, SWARM_BYTE_MAX});
-    ret->availability = (uint8_t)(bits & AVAILABILITY_MASK);
-    ret->coverage = (uint8_t)(bits >> REPORT_SHIFT);
+    ret->availability = (enum availability)(bits & AVAILABILITY_MASK);
+    ret->coverage = (enum swarm_coverage)(bits >> REPORT_SHIFT);
     ret->index = (uint32_t)cursor_uint(cursor, any_u32);
     ret->exception_count = (uint8_t)cursor_array(cursor, (struct cursor_range){0, EXCEPTIONS_MAX});
     for (uint8_t i = 0; i < ret->exception_count; i++) {
@@ -354,7 +355,7 @@ static void decode_contacts(struct cursor *cursor, struct record *ret)
         const uint64_t number = cursor_uint(cursor, (struct cursor_range){0, CONTACT_MAX});
         ret->vips[i].contact = (struct record_contact){
             .flags = (uint16_t)(number >> CONTACT_FLAGS_SHIFT & CONTACT_FLAGS_ALL),
-            .reach = (uint16_t)(number & REACH_MASK),
+            .reach = (enum reach_level)(number & REACH_MASK),
             .neighbour = (uint32_t)(number >> NEIGHBOUR_SHIFT)};
     }
 }
@@ -365,7 +366,7 @@ static void decode_delays(struct cursor *cursor, struct record *ret)
     for (uint32_t i = 0; i < count; i++) {
         const uint64_t number = cursor_uint(cursor, (struct cursor_range){0, DELAY_MAX});
         ret->vips[i].delay =
-            (struct record_delay){.kind = (uint8_t)(number & KIND_MASK),
+            (struct record_delay){.kind = (enum delay_kind)(number & KIND_MASK),
                                   .is_unaffected = (uint8_t)(number >> UNAFFECTED_SHIFT & 1U),
                                   .seconds = (uint16_t)(number >> SECONDS_SHIFT)};
     }

@@ -37,7 +37,7 @@ struct tombstone {
 };
 
 /* Why a node does not admit another. The numbers are part of the protocol. */
-enum refusal {
+enum refusal : uint8_t {
     REFUSAL_NONE,
     REFUSAL_UNLISTED, /* the cluster is closed and does not list the node */
     REFUSAL_FULL,     /* the cluster already has NODES_MAX nodes */
@@ -62,7 +62,7 @@ struct beacon {
     uint64_t reply_nonce; /* the nonce of the beacon that this one replies to; 0: none */
     uint32_t digest;      /* hash of the sender's live nodes, their addresses, and tombstones */
     uint8_t flags;        /* enum beacon_flag */
-    uint8_t refusal;      /* enum refusal: why the sender refuses the receiver */
+    enum refusal refusal; /* why the sender refuses the receiver */
     struct ip_address name_user; /* REFUSAL_NAME: address of the host with that name */
     uint8_t contact_count;
     uint8_t tombstone_count;

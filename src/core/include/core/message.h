@@ -42,7 +42,7 @@ struct response {
 };
 
 /* A voter's reply to a claim in quorum mode. The values are part of the protocol. */
-enum vote_answer {
+enum vote_answer : uint8_t {
     VOTE_GRANTED,
     VOTE_PROMISED,  /* the vote is promised to `holder` for `rest_ms` */
     VOTE_DEFERRED,  /* reserved: accepted, but never sent */
@@ -55,7 +55,7 @@ struct vote {
     uint32_t vip;
     uint32_t holder; /* node id, or ID_NONE */
     uint32_t rest_ms;
-    uint8_t answer; /* enum vote_answer */
+    enum vote_answer answer;
 };
 
 /* A voter's reply to all claims in one record. */

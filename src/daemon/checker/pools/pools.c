@@ -77,8 +77,8 @@ static void send_mistakes(struct pools *pools, bool is_forced)
             i % 2 == 0 ? &source->container_mistakes : &source->manager.mistakes;
 
         for (unsigned j = 0; j < part->count; j++)
-            labels_add_mistake(&all, (enum ipc_mistake_kind)part->mistakes[j].kind,
-                               part->mistakes[j].service, part->mistakes[j].subject);
+            labels_add_mistake(&all, part->mistakes[j].kind, part->mistakes[j].service,
+                               part->mistakes[j].subject);
     }
     if (is_forced || memcmp(&all, &pools->mistakes, sizeof(all)) != 0)
         (void)ipc_send(pools->watchers->engine, &all); /* if this fails, the next tick repeats it */

@@ -142,7 +142,7 @@ static bool add_tenant(const struct survey *survey, unsigned vip, uint32_t id,
         if (each->labels.id != tenant->id || (each->is_refused && report->count > 1))
             continue;
         if (compare_to_best(survey, vip, each, tenant) < 0) {
-            tenant->health = (uint8_t)grade_of(survey, vip, each);
+            tenant->health = grade_of(survey, vip, each);
             tenant->shortfall = each->shortfall;
         }
         tenant->is_starting |= each->is_starting;

@@ -47,7 +47,7 @@ struct sentence {
 static enum ipc_hook_event event_of(const struct ipc_hook_call *call)
 {
     if (call->event != IPC_EVENT_NOTIFY)
-        return (enum ipc_hook_event)call->event;
+        return call->event;
     if (call->notify.state == CONF_NOTIFY_MASTER)
         return IPC_EVENT_HOLDING;
     return call->notify.state == CONF_NOTIFY_FAULT ? IPC_EVENT_FAULT : IPC_EVENT_STANDBY;
@@ -181,7 +181,7 @@ static enum ipc_hook_found parse_found_prefix(const char **line)
 /* Reports the result to the engine for a test, and if the hook may have moved addresses. */
 static void report_result(const struct hook *hook, enum ipc_hook_end end, const char *line)
 {
-    struct ipc_hook_result result = {.type = IPC_CHECKER_HOOK_RESULT, .end = (uint16_t)end};
+    struct ipc_hook_result result = {.type = IPC_CHECKER_HOOK_RESULT, .end = end};
 
     if (hook->vip[0] == '\0' && strcmp(hook->event, ipc_hook_event_name(IPC_EVENT_TEST)) != 0)
         return;
@@ -193,7 +193,7 @@ static void report_result(const struct hook *hook, enum ipc_hook_end end, const 
         result.wait_s = wait_s < IPC_HOOK_WAIT_MAX_S ? (uint32_t)wait_s : IPC_HOOK_WAIT_MAX_S;
         line = rest + strspn(rest, " ");
     }
-    result.found = (uint16_t)parse_found_prefix(&line);
+    result.found = parse_found_prefix(&line);
     ipc_text_set(result.vip, sizeof(result.vip), hook->vip);
     ipc_text_set(result.detail, sizeof(result.detail), line);
     (void)ipc_send(hook->engine, &result);
@@ -212,7 +212,7 @@ static void report_notify(struct hook *hook, enum ipc_hook_end end, const char *
 {
     struct ipc_notify_result *result = &hook->notify.result;
 
-    result->end = (uint16_t)classify_notify(&hook->notify, end);
+    result->end = classify_notify(&hook->notify, end);
     ipc_text_set(result->detail, sizeof(result->detail), line);
     (void)ipc_send(hook->engine, result);
 }
@@ -417,7 +417,7 @@ static int start_notify(struct hook *hook, const struct conf_notify *notify,
 static void call_notify(struct hook *hook, const struct ipc_hook_call *call)
 {
     const struct conf_notify *notify = find_notify(hook->conf, call);
-    const enum conf_notify_when state = (enum conf_notify_when)call->notify.state;
+    const enum conf_notify_when state = call->notify.state;
 
     if (notify == nullptr || !conf_notify_is_for(notify, state))
         return;
@@ -462,7 +462,7 @@ void hook_call(struct hook *hook, const struct ipc_hook_call *call)
     }
     if (hook->conf->hook.count == 0)
         return; /* a reload has removed the hook since the event was sent */
-    prepare_call(hook, ipc_hook_event_name((enum ipc_hook_event)call->event), &hook->conf->hook);
+    prepare_call(hook, ipc_hook_event_name(call->event), &hook->conf->hook);
     if (may_move)
         ipc_text_set(hook->vip, sizeof(hook->vip), call->vip);
     const int error = start_hook(hook, call);

@@ -11,7 +11,7 @@
 /* The `owner` value for a connection that no node serves any more, and that must be reset. */
 #define FLOW_RESET UINT8_MAX
 
-enum flow_kind {
+enum flow_kind : uint16_t {
     FLOW_SOCKET,
     FLOW_TRANSLATED, /* DNAT to a target that only this host can reach, such as a container */
     FLOW_ROUTED,     /* NAT to or from another host that routes through a VIP */
@@ -24,8 +24,8 @@ struct flow {
     uint16_t vip_port; /* network byte order */
     uint16_t client_port;
     uint8_t family;
-    uint8_t owner; /* the node that serves it, or FLOW_RESET; ignored in comparisons */
-    uint16_t kind; /* enum flow_kind; ignored in comparisons */
+    uint8_t owner;       /* the node that serves it, or FLOW_RESET; ignored in comparisons */
+    enum flow_kind kind; /* ignored in comparisons */
 };
 
 struct flows {

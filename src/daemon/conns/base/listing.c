@@ -303,7 +303,7 @@ static void visit_conntrack(void *arg, struct nlmsghdr *answer)
     struct flows *flows =
         (status & IPS_DST_NAT) != 0 ? listing_find(search->listing, &flow) : nullptr;
     if (flows != nullptr) {
-        flow.kind = (uint16_t)classify_dnat(search, &request, &reply);
+        flow.kind = classify_dnat(search, &request, &reply);
         (void)flows_add(flows, &flow);
     }
     flow = flow_of(&reply);

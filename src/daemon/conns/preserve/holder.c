@@ -209,7 +209,7 @@ static void handle_handover(struct preserve_vip *state, uint8_t node, struct tra
     }
     if (!is_expected)
         return;
-    preserve_note_obstacle(state, node, (enum preserve_obstacle)list->obstacle);
+    preserve_note_obstacle(state, node, list->obstacle);
     holder->forwards_all = false;
     holder->offer_ns = 0;
     holder->forwards_to = used;

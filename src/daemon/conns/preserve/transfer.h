@@ -16,7 +16,7 @@
 
 #include <stdint.h>
 
-enum transfer_kind {
+enum transfer_kind : uint8_t {
     TRANSFER_HANDOVER, /* the sender has released the VIP to the receiver */
     TRANSFER_STANDBY,  /* connections for the receiver to reset if it takes over from the sender */
 };
@@ -28,8 +28,8 @@ struct transfer_owner {
 };
 
 struct transfer_list {
-    uint8_t kind;     /* enum transfer_kind */
-    uint8_t obstacle; /* why the sender preserves no connections (enum preserve_obstacle) */
+    enum transfer_kind kind;
+    enum preserve_obstacle obstacle; /* why the sender preserves no connections */
     uint8_t owner_count;
     struct transfer_owner owners[NODES_MAX];
     struct flows flows; /* each `owner` is an index into `owners`, or FLOW_RESET */

@@ -26,7 +26,7 @@ static const struct {
 
 bool host_faults_on_keeper(struct host_faults *host_faults, const struct ipc_message *message)
 {
-    switch (message->type) {
+    switch ((unsigned)message->type) { /* only some of the types matter here */
     case IPC_MISPLACED:
         host_faults->misplaced[message->vip] = message->address;
         return true;

@@ -99,7 +99,7 @@ static struct ipc_hook_call *describe_change(const struct engine *engine,
     struct ipc_hook_call *call = hook_event_of_change(change, &engine->conf, view.holder, reason);
 
     if (call != nullptr) {
-        call->is_routine = is_routine(engine, change, (enum ipc_hook_event)call->event);
+        call->is_routine = is_routine(engine, change, call->event);
         ipc_text_set(call->service, sizeof call->service,
                      service_of(engine, change->vip, view.state == VIP_HOLDING));
     }

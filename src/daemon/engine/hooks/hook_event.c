@@ -77,7 +77,7 @@ struct ipc_hook_call *hook_event_of_change(const struct change *change, const st
 
     if (call == nullptr)
         return nullptr;
-    call->event = (uint16_t)event;
+    call->event = event;
     ipc_text_set(call->state, sizeof call->state, state);
     ipc_text_set(call->reason, sizeof call->reason, reason);
     if (is_check)
@@ -93,7 +93,7 @@ struct ipc_hook_call *hook_event_of_node(enum ipc_hook_event event, const struct
     struct ipc_hook_call *call = calloc(1, ipc_hook_call_size(conf->vips[vip].address_count));
 
     if (call != nullptr) {
-        call->event = (uint16_t)event;
+        call->event = event;
         ipc_text_set(call->state, sizeof call->state,
                      vip_state_name(view->state == VIP_HOLDING ? VIP_HOLDING : VIP_STANDBY));
         add_vip(call, conf, vip, view->holder);

@@ -119,8 +119,8 @@ static void run_scripts(struct engine *engine, uint8_t vip, enum conf_notify_whe
         if (call == nullptr)
             continue;
         call->event = IPC_EVENT_NOTIFY;
-        call->notify = (struct ipc_notify){
-            .section = i, .state = (uint8_t)state, .priority = priority_of(engine, vip)};
+        call->notify =
+            (struct ipc_notify){.section = i, .state = state, .priority = priority_of(engine, vip)};
         checker_link_send(&engine->links.checker, call);
     }
 }

@@ -29,7 +29,7 @@ struct reload {
 
 /* The keeper's last report of a problem with a VIP's virtual MAC address. */
 struct mac_status {
-    uint16_t fault; /* enum ipc_mac_fault */
+    enum ipc_mac_fault fault;
     int32_t error;
 };
 

@@ -193,7 +193,7 @@ static void switch_configuration(struct engine *engine)
     switch_core(engine);
     pools_reconfigure(engine, next->change.vips);
     udp_reconfigure(&engine->network.udp, setup->self);
-    log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : (enum log_level)setup->conf.log_level);
+    log_set_level(setup->verbose != 0 ? LOG_LEVEL_DEBUG : setup->conf.log_level);
     will_refresh(engine, next->is_automatic != 0 ? next->change.nodes : UINT64_MAX);
     peering_reconfigure(engine);
 }

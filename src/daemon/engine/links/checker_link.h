@@ -46,8 +46,8 @@ struct check_status {
 
 /* The last reported state of a VIP's services. */
 struct service_status {
-    uint32_t vip;   /* id of the VIP; detects a slot that a reload has reused */
-    uint32_t state; /* enum ipc_service_state */
+    uint32_t vip; /* id of the VIP; detects a slot that a reload has reused */
+    enum ipc_service_state state;
     char detail[IPC_DETAIL_MAX];
     char unit[CONF_UNIT_MAX + 1]; /* see ipc_service.unit */
 };

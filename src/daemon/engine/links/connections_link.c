@@ -32,7 +32,7 @@ static void handle_report(struct connections_link *link, const struct ipc_preser
                                         .serves = report->serves != 0,
                                         .count = report->count,
                                         .error = -report->error,
-                                        .obstacle = (enum preserve_obstacle)report->obstacle,
+                                        .obstacle = report->obstacle,
                                         .obstacle_node = report->obstacle_node,
                                         .forwarded = report->forwarded,
                                         .until = {report->until_ns},

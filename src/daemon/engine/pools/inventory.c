@@ -151,7 +151,7 @@ static void decode_tenant(struct cursor *cursor, struct inventory_tenant *ret)
         decode_port(cursor, &tenant->ports[i]);
     tenant->is_starting = (uint8_t)decode_number(cursor, 0, 1);
     tenant->is_of_swarm = (uint8_t)decode_number(cursor, 0, 1);
-    tenant->egress = (uint8_t)decode_number(cursor, 0, IPC_EGRESS_READY);
+    tenant->egress = (enum ipc_egress)decode_number(cursor, 0, IPC_EGRESS_READY);
     cursor_skip(cursor, more);
 }
 

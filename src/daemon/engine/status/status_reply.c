@@ -93,8 +93,7 @@ static void pack_check(const struct engine *engine, uint8_t index, struct pack *
 
     pack_map(pack);
     pack_key_text(pack, STATUS_KEY(check, name), check->name);
-    pack_key_text(pack, STATUS_KEY(check, kind),
-                  conf_check_kind_name((enum conf_check_kind)check->kind));
+    pack_key_text(pack, STATUS_KEY(check, kind), conf_check_kind_name(check->kind));
     pack_key_bool_if(pack, STATUS_KEY(check, ok), view.state != CHECK_UNKNOWN,
                      view.state == CHECK_OK);
     pack_last_result(engine, index, &view, pack);
@@ -352,8 +351,7 @@ static void pack_notify_faults(const struct notify_faults *faults, struct pack *
 
         pack_map(pack);
         pack_key_text(pack, STATUS_KEY(notify, vip), result->vip);
-        pack_key_text(pack, STATUS_KEY(notify, state),
-                      conf_notify_state_name((enum conf_notify_when)result->call.state));
+        pack_key_text(pack, STATUS_KEY(notify, state), conf_notify_state_name(result->call.state));
         pack_key_text(pack, STATUS_KEY(notify, script), result->script);
         pack_key_bool(pack, STATUS_KEY(notify, started), result->end != IPC_NOTIFY_NOT_STARTED);
         pack_key_text(pack, STATUS_KEY(notify, detail), result->detail);

@@ -73,7 +73,7 @@ static void report_changed_links(struct keeper *keeper)
         else if (interface->up && (keeper->placement.lost_network >> vip & 1) != 0)
             report_link(keeper, vip, interface, IPC_LINK_NOWHERE);
         else if (keeper->conf.vips[vip].address_count > 0)
-            report_link(keeper, vip, interface, (enum ipc_link)interface->state);
+            report_link(keeper, vip, interface, interface->state);
     }
 }
 
@@ -90,8 +90,7 @@ static void release_on_link_down(struct keeper *keeper, unsigned vip,
                                  const struct interface *interface)
 {
     keeper->updates.losses[vip].reason = 0;
-    report_link(keeper, vip, interface,
-                interface->up ? IPC_LINK_DOWN : (enum ipc_link)interface->state);
+    report_link(keeper, vip, interface, interface->up ? IPC_LINK_DOWN : interface->state);
     if (keeper->vips[vip].phase != VIP_HELD)
         return;
     (void)addresses_remove_vip(keeper, vip);

@@ -5,15 +5,16 @@
 #include "addresses/monitor.h"
 
 #include "conf/conf.h"
+#include "ipc/ipc.h"
 
 struct interface;
 struct keeper;
 
 /* A lost address, still to be reported to the engine. */
 struct loss {
-    uint16_t reason;  /* enum ipc_lost; 0: none */
-    uint16_t address; /* index into conf.addresses */
-    uint32_t remover; /* netlink port of the program that removed it; 0: unknown */
+    enum ipc_lost reason; /* 0: none */
+    uint16_t address;     /* index into conf.addresses */
+    uint32_t remover;     /* netlink port of the program that removed it; 0: unknown */
 };
 
 struct updates {

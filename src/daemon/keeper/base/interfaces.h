@@ -25,11 +25,11 @@ struct address {
 
 struct interface {
     char name[16];
-    unsigned ifindex; /* 0: no interface has this name */
-    uint16_t state;   /* enum ipc_link; initially IPC_LINK_GONE */
-    unsigned port_of; /* the master's ifindex, in state IPC_LINK_PORT */
-    bool up;          /* state is IPC_LINK_UP */
-    bool went_down;   /* went down since the last report, even if it is up again */
+    unsigned ifindex;    /* 0: no interface has this name */
+    enum ipc_link state; /* initially IPC_LINK_GONE */
+    unsigned port_of;    /* the master's ifindex, in state IPC_LINK_PORT */
+    bool up;             /* state is IPC_LINK_UP */
+    bool went_down;      /* went down since the last report, even if it is up again */
     bool came_up;
     bool ethernet;
     bool lacks_ipv6;

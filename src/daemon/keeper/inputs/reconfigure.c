@@ -284,7 +284,7 @@ static void apply_offer(struct keeper *keeper)
     switch_conf(keeper, tables);
     free(tables);
     services_report(keeper);
-    log_set_level(verbose ? LOG_LEVEL_DEBUG : (enum log_level)keeper->conf.log_level);
+    log_set_level(verbose ? LOG_LEVEL_DEBUG : keeper->conf.log_level);
 }
 
 void reconfigure_finish(struct keeper *keeper, int error)

@@ -33,7 +33,7 @@ static void reply(struct keeper *keeper, const struct ipc_message *request, enum
                   int error)
 {
     const struct ipc_message message = {
-        .type = (uint16_t)type, .vip = request->vip, .error = error, .sequence = request->sequence};
+        .type = type, .vip = request->vip, .error = error, .sequence = request->sequence};
 
     engine_link_send(&keeper->engine, &message);
 }
@@ -44,7 +44,7 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
     struct vip *vip = &keeper->vips[message->vip];
     int result;
 
-    switch (message->type) {
+    switch ((unsigned)message->type) { /* only some of the types are requests */
     case IPC_ADD:
         route_metric_set(keeper, message->vip, message->epoch);
         result = holding_add(keeper, message->vip, message->deadline_ns);

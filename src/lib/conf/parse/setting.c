@@ -259,7 +259,7 @@ static int parse_log_level(struct conf_input *in)
             in->place,
             "\"%.64s\" is not a log level; expected error, warning, notice, info or debug",
             in->text);
-    in->conf->log_level = (uint8_t)level;
+    in->conf->log_level = (enum log_level)level;
     return 0;
 }
 
@@ -519,8 +519,8 @@ static int select_kind(const struct conf_input *in)
         return 0;
     if (check->kind != CONF_CHECK_NONE && check->kind != in->key->kind)
         return conf_fail(in->place, "\"%s\" already has %s; add a second check instead",
-                         check->name, conf_check_kind_name((enum conf_check_kind)check->kind));
-    check->kind = (uint8_t)in->key->kind;
+                         check->name, conf_check_kind_name(check->kind));
+    check->kind = in->key->kind;
     return 0;
 }
 

@@ -56,7 +56,7 @@ bool conf_members_rename(struct conf *conf, unsigned self, const char *name);
 bool conf_may_use_alias(const struct conf *conf, unsigned self);
 
 /* What a running node is doing when its host name changes. */
-enum conf_activity {
+enum conf_activity : uint32_t {
     CONF_HOLDS,
     CONF_IDLE,
     CONF_REFUSED

@@ -7,9 +7,9 @@
  */
 #pragma once
 
-#include "common/cluster.h"
-
 #include "common/bits.h"
+#include "common/cluster.h"
+#include "log/log.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -93,7 +93,7 @@ struct conf_settings {
 
 #define CONF_IDENTITY_FILE "identity" /* in state_dir */
 
-enum conf_name_status {
+enum conf_name_status : uint8_t {
     CONF_NAME_OWN,
     CONF_NAME_ALIAS,   /* another host has the name, and this one runs under an alias */
     CONF_NAME_REFUSED, /* another host has the name, and this one stays out of the cluster */
@@ -102,15 +102,15 @@ enum conf_name_status {
 
 /* This host's identity in an open cluster that does not list it [SPEC J21]; otherwise all zero. */
 struct conf_identity {
-    uint64_t machine;             /* one of its MAC addresses, or the hash of an address */
-    char name[CONF_NAME_MAX + 1]; /* the name that this host wants */
-    uint8_t name_status;          /* enum conf_name_status, as of startup or the last rename */
-    bool is_host_name;            /* `name` does not come from -n or VIPGOSSIP_NODE */
-    bool is_cloned;               /* state_dir was copied from another machine of that name */
+    uint64_t machine;                  /* one of its MAC addresses, or the hash of an address */
+    char name[CONF_NAME_MAX + 1];      /* the name that this host wants */
+    enum conf_name_status name_status; /* as of startup or the last rename */
+    bool is_host_name;                 /* `name` does not come from -n or VIPGOSSIP_NODE */
+    bool is_cloned;                    /* state_dir was copied from another machine of that name */
 };
 
 /* When a notify section runs. MASTER to STOP are the states of keepalived. */
-enum conf_notify_when {
+enum conf_notify_when : uint8_t {
     CONF_NOTIFY_NONE,
     CONF_NOTIFY_MASTER,
     CONF_NOTIFY_BACKUP,
@@ -123,7 +123,7 @@ enum conf_notify_when {
 struct conf_notify {
     struct conf_words exec;
     struct conf_words user; /* count 0: the checker's user */
-    uint8_t when;           /* enum conf_notify_when */
+    enum conf_notify_when when;
 };
 
 struct conf_vip {
@@ -173,7 +173,7 @@ struct conf_pool {
     struct conf_words socket; /* the Docker socket */
 };
 
-enum conf_check_kind {
+enum conf_check_kind : uint8_t {
     CONF_CHECK_NONE, /* only during parsing */
     CONF_CHECK_DOCKER,
     CONF_CHECK_HTTP,
@@ -190,7 +190,7 @@ enum conf_check_kind {
 struct conf_check {
     char name[CONF_NAME_MAX + 1];
     uint8_t rank; /* see conf_node.rank */
-    uint8_t kind; /* enum conf_check_kind */
+    enum conf_check_kind kind;
     uint8_t rise; /* consecutive results needed to change state */
     uint8_t fall;
     bool rise_at_start;   /* false: the first success after startup is enough */
@@ -252,7 +252,7 @@ struct conf {
     bool fail_open;
     bool spread; /* share the VIPs evenly among nodes of equal priority */
     bool realtime;
-    uint8_t log_level;  /* enum log_level of log/log.h */
+    enum log_level log_level;
     uint8_t node_count; /* includes slots emptied by a reload, as do vip_count and check_count */
     uint8_t vip_count;
     uint8_t pool_count;

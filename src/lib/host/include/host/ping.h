@@ -12,7 +12,7 @@
 
 #define PING_BYTES 28 /* without the IP header */
 
-enum ping_kind {
+enum ping_kind : uint8_t {
     PING_TO_VIP = 1,
     PING_TO_HOLDER,
     PING_CONFIRMATION, /* from the holder to the standby: PING_TO_VIP has arrived */
@@ -20,7 +20,7 @@ enum ping_kind {
 
 struct ping {
     bool is_reply;
-    uint8_t kind;     /* enum ping_kind */
+    enum ping_kind kind;
     uint16_t address; /* index among the VIP's addresses */
     uint32_t vip;     /* this and the next two are values of name_id() */
     uint32_t standby;

@@ -39,7 +39,7 @@ enum ipc_checker_type {
 /* Begins it if the check runs ping, which cannot open its socket. */
 #define IPC_DETAIL_PING "ping lacks a privilege"
 
-enum ipc_outcome {
+enum ipc_outcome : uint32_t {
     IPC_OUTCOME_OK = 1,
     IPC_OUTCOME_FAILED,
     IPC_OUTCOME_GONE,     /* a failure that counts at once, regardless of `fall` */
@@ -54,13 +54,13 @@ struct ipc_result {
     uint16_t type;      /* IPC_CHECKER_RESULT */
     uint16_t is_global; /* not 0: the check follows a global Swarm service */
     char check[CONF_NAME_MAX + 1];
-    uint32_t outcome;            /* enum ipc_outcome */
+    enum ipc_outcome outcome;
     uint32_t generation;         /* generation of the checker's configuration */
     char detail[IPC_DETAIL_MAX]; /* human-readable */
 };
 static_assert(sizeof(struct ipc_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX, "no padding");
 
-enum ipc_service_state {
+enum ipc_service_state : uint32_t {
     IPC_SERVICE_UNKNOWN, /* before the first message */
     IPC_SERVICE_STARTING,
     IPC_SERVICE_STARTED,
@@ -74,7 +74,7 @@ struct ipc_service {
     uint16_t type; /* IPC_CHECKER_SERVICE */
     uint16_t unused;
     char vip[CONF_NAME_MAX + 1];
-    uint32_t state; /* enum ipc_service_state */
+    enum ipc_service_state state;
     char detail[IPC_DETAIL_MAX];
     char unit[CONF_UNIT_MAX + 1]; /* the unit that is down after it had started, or empty */
 };
@@ -92,14 +92,14 @@ static_assert(sizeof(struct ipc_service) ==
 #define IPC_HOOK_HERE       "found=here "
 #define IPC_HOOK_UNKNOWN    "found=unknown "
 
-enum ipc_hook_found {
+enum ipc_hook_found : uint16_t {
     IPC_HOOK_FOUND_UNSPECIFIED,
     IPC_HOOK_FOUND_UNKNOWN,   /* the lookup failed, so the addresses may well be here */
     IPC_HOOK_FOUND_HERE,      /* every address was here already */
     IPC_HOOK_FOUND_ELSEWHERE, /* an address was not here when the call began */
 };
 
-enum ipc_hook_end {
+enum ipc_hook_end : uint16_t {
     IPC_HOOK_END_DONE = 1, /* exit code 0 */
     IPC_HOOK_END_MOVED,
     IPC_HOOK_END_NOT_MOVED,
@@ -112,8 +112,8 @@ struct ipc_hook_result {
     uint16_t type; /* IPC_CHECKER_HOOK_RESULT */
     uint16_t unused;
     char vip[CONF_NAME_MAX + 1];
-    uint16_t end;    /* enum ipc_hook_end */
-    uint16_t found;  /* enum ipc_hook_found */
+    enum ipc_hook_end end;
+    enum ipc_hook_found found;
     uint32_t wait_s; /* the minimum delay before the next call */
     char detail[IPC_DETAIL_MAX];
 };
@@ -122,11 +122,11 @@ static_assert(sizeof(struct ipc_hook_result) == CONF_NAME_MAX + 1 + 12 + IPC_DET
 
 struct ipc_notify {
     uint16_t section; /* index among the VIP's notify sections */
-    uint8_t state;    /* CONF_NOTIFY_MASTER to CONF_NOTIFY_STOP */
+    enum conf_notify_when state; /* CONF_NOTIFY_MASTER to CONF_NOTIFY_STOP */
     uint8_t priority;
 };
 
-enum ipc_notify_end {
+enum ipc_notify_end : uint16_t {
     IPC_NOTIFY_RAN,          /* the script ran as configured, or succeeded without its user */
     IPC_NOTIFY_NOT_STARTED,  /* it was refused, or could not be started */
     IPC_NOTIFY_WITHOUT_USER, /* it failed after running without its user */
@@ -134,8 +134,8 @@ enum ipc_notify_end {
 
 /* Checker to engine: how the call of a notify script has ended. */
 struct ipc_notify_result {
-    uint16_t type;       /* IPC_CHECKER_NOTIFY_RESULT */
-    uint16_t end;        /* enum ipc_notify_end */
+    uint16_t type; /* IPC_CHECKER_NOTIFY_RESULT */
+    enum ipc_notify_end end;
     uint32_t generation; /* generation of the checker's configuration when the call began */
     uint32_t script_id;  /* the same for all sections that run one script as one user */
     struct ipc_notify call;
@@ -195,7 +195,7 @@ union ipc_checker_report {
 };
 
 /* Events for the hook, named as in VIPGOSSIP_EVENT. */
-enum ipc_hook_event {
+enum ipc_hook_event : uint16_t {
     IPC_EVENT_HOLDING = 1, /* this node holds the VIP */
     IPC_EVENT_STANDBY,     /* this node has released the VIP */
     IPC_EVENT_FAULT,       /* the kernel refused an address, or another program owns it */
@@ -215,8 +215,8 @@ enum ipc_hook_event {
 /* Engine to checker: an event. It carries names and addresses instead of indexes, because a reload
  * may renumber or remove them while it is in flight. Unused texts are empty. */
 struct ipc_hook_call {
-    uint16_t type;                    /* IPC_CHECKER_HOOK_CALL */
-    uint16_t event;                   /* enum ipc_hook_event */
+    uint16_t type; /* IPC_CHECKER_HOOK_CALL */
+    enum ipc_hook_event event;
     uint16_t address_count;           /* number of the VIP's addresses */
     uint16_t is_routine;              /* 1 if a person needs no message about it */
     struct ipc_notify notify;         /* for IPC_EVENT_NOTIFY */

@@ -12,7 +12,7 @@
 #define IPC_COUNT_CAPPED (UINT16_MAX - 1) /* that many connections, or more */
 #define IPC_PARCEL_MAX   1280
 
-enum ipc_connections_type {
+enum ipc_connections_type : uint16_t {
     IPC_PRESERVE_ORDER = IPC_TYPES_CONNS,
     IPC_PRESERVE_REPORT,
     IPC_PRESERVE_PARCEL,
@@ -48,9 +48,9 @@ struct ipc_preserve_report {
     uint16_t type;
     uint8_t vip;
     uint8_t serves;
-    uint8_t is_preparing; /* delay removing the addresses: the handover is not ready */
-    uint8_t is_busy;      /* a handover is in progress, and needs the engine */
-    uint8_t obstacle;     /* why connections are not preserved (enum preserve_obstacle) */
+    uint8_t is_preparing;            /* delay removing the addresses: the handover is not ready */
+    uint8_t is_busy;                 /* a handover is in progress, and needs the engine */
+    enum preserve_obstacle obstacle; /* why connections are not preserved */
     uint8_t obstacle_node;
     uint8_t needs_vip; /* stopped serving: a service opened a new socket on the VIP */
     uint8_t unused[3];
@@ -89,7 +89,7 @@ static_assert(sizeof(struct ipc_preserve_order) == 64 &&
               "no padding is left to the compiler");
 
 union ipc_preserve_message {
-    uint16_t type; /* enum ipc_connections_type */
+    enum ipc_connections_type type;
     struct ipc_preserve_order order;
     struct ipc_preserve_report report;
     struct ipc_preserve_parcel parcel;

@@ -30,7 +30,7 @@
 #define MESSAGE_LIST_MAX      (3 + 18 * NODES_MAX + 38 * FLOWS_MAX)
 #define MESSAGE_INVENTORY_MAX 65536U
 
-enum message_type {
+enum message_type : uint8_t {
     MESSAGE_OFFER = 1,  /* the holder is about to release the VIP to the receiver */
     MESSAGE_READY,      /* reply to an offer; `number` is 0 if the sender will forward, else 1 */
     MESSAGE_CHUNK,      /* part of a connection list, starting at offset `number` */
@@ -42,7 +42,7 @@ enum message_type {
 };
 
 struct message {
-    uint8_t type; /* enum message_type */
+    enum message_type type;
     uint32_t vip;
     uint32_t serial;
     uint32_t number;

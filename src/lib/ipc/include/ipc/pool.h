@@ -27,7 +27,7 @@ struct ipc_port {
 };
 
 /* The state of vipgossip.egress on one node. The values travel between nodes [SPEC R137]. */
-enum ipc_egress {
+enum ipc_egress : uint8_t {
     IPC_EGRESS_UNKNOWN, /* the node's inventory has not arrived */
     IPC_EGRESS_OFF,
     IPC_EGRESS_WANTED, /* a container has the label, but none can use the address */
@@ -37,14 +37,14 @@ enum ipc_egress {
 /* A service whose containers on this node request an address. */
 struct ipc_tenant {
     char service[CONF_NAME_MAX + 1];
-    uint32_t id;         /* identifies the service on every node; never 0 */
-    uint32_t created_s;  /* Unix time at which its oldest container here was created */
-    uint8_t health;      /* enum tenant_health of its best container here */
-    uint8_t shortfall;   /* of that container; see enum shortfall */
-    uint8_t is_ready;    /* 1: it is not down, and its ports are mapped */
-    uint8_t is_starting; /* 1: a container or the mapping is expected to improve soon */
-    uint8_t is_of_swarm; /* 1: the managers know whether it is meant to run */
-    uint8_t egress;      /* enum ipc_egress */
+    uint32_t id;               /* identifies the service on every node; never 0 */
+    uint32_t created_s;        /* Unix time at which its oldest container here was created */
+    enum tenant_health health; /* of its best container here */
+    uint8_t shortfall;         /* of that container; see enum shortfall */
+    uint8_t is_ready;          /* 1: it is not down, and its ports are mapped */
+    uint8_t is_starting;       /* 1: a container or the mapping is expected to improve soon */
+    uint8_t is_of_swarm;       /* 1: the managers know whether it is meant to run */
+    enum ipc_egress egress;
     uint16_t port_count; /* 0: nothing is mapped, and the address is a plain VIP */
     struct ipc_port ports[IPC_PORTS_MAX];
 };
@@ -122,7 +122,7 @@ struct ipc_tenants {
     /* the kernel refuses the rules for vipgossip.egress: the address */ \
     X(EGRESS_FAILED, "egress_failed")
 
-enum ipc_mistake_kind {
+enum ipc_mistake_kind : uint32_t {
     IPC_MISTAKE_UNKNOWN, /* no mistake, or one that a later release has reported */
 #define X(kind, name) IPC_MISTAKE_##kind,
     IPC_MISTAKE_KINDS(X)
@@ -131,7 +131,7 @@ enum ipc_mistake_kind {
 };
 
 struct ipc_mistake {
-    uint32_t kind; /* enum ipc_mistake_kind */
+    enum ipc_mistake_kind kind;
     char service[CONF_NAME_MAX + 1];
     char subject[IPC_SUBJECT_MAX];
 };

@@ -27,7 +27,7 @@ struct ipc_replica {
     uint16_t host_ports[IPC_PORTS_MAX];
 };
 
-enum ipc_sender_state {
+enum ipc_sender_state : uint16_t {
     IPC_SENDER_RUNNING,
     IPC_SENDER_PAUSED,
     IPC_SENDER_REPLACED, /* its successor has the clients, and needs its UDP source ports */
@@ -38,10 +38,10 @@ enum ipc_sender_state {
 struct ipc_sender {
     uint64_t id;                 /* as in struct ipc_replica */
     struct conf_address address; /* as there, but always in the pool address's family */
-    uint16_t state;              /* enum ipc_sender_state */
+    enum ipc_sender_state state;
 };
 
-enum ipc_mapping_kind {
+enum ipc_mapping_kind : uint16_t {
     /* No container is ready. An address that had ports refuses all connections from now on, because
      * it may still be on this host. */
     IPC_MAPPING_NONE,
@@ -51,8 +51,8 @@ enum ipc_mapping_kind {
 
 /* Checker to conns: replaces the mapping of one address. */
 struct ipc_mapping {
-    uint16_t type; /* IPC_PORTS_MAPPING */
-    uint16_t kind; /* enum ipc_mapping_kind; the counts are 0 unless it is IPC_MAPPING_PORTS */
+    uint16_t type;              /* IPC_PORTS_MAPPING */
+    enum ipc_mapping_kind kind; /* the counts are 0 unless it is IPC_MAPPING_PORTS */
     uint16_t port_count;
     uint16_t replica_count;
     uint64_t serial;             /* repeated in the result */

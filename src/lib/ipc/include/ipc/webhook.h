@@ -30,7 +30,7 @@ enum ipc_webhook_type {
     IPC_WEBHOOK_DELIVERY,
 };
 
-enum subject_kind {
+enum subject_kind : uint8_t {
     SUBJECT_VIP,
     SUBJECT_NODE,    /* a peer; impaired while it is absent */
     SUBJECT_CONTACT, /* this node; impaired while it hears nobody and has no verdict */
@@ -39,7 +39,7 @@ enum subject_kind {
     SUBJECT_KIND_COUNT,
 };
 
-enum condition {
+enum condition : uint8_t {
     CONDITION_FINE,
     CONDITION_IMPAIRED, /* of a VIP: unprotected */
     CONDITION_DOWN,     /* only of a VIP */
@@ -69,8 +69,8 @@ struct ipc_incidents {
 
 /* Something that a message may be about. */
 struct ipc_subject {
-    uint8_t kind;           /* enum subject_kind */
-    uint8_t condition;      /* enum condition */
+    enum subject_kind kind;
+    enum condition condition;
     uint16_t cause;         /* of an outage: never 0, and changes when the cause does */
     uint8_t is_intended;    /* 1: a VIP is unprotected on purpose */
     uint8_t is_muted;       /* 1: the condition is no news, or a VIP's verdict already covers it */

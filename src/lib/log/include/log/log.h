@@ -8,8 +8,9 @@
 #pragma once
 
 #include <stddef.h>
+#include <stdint.h>
 
-enum log_level {
+enum log_level : uint8_t {
     LOG_LEVEL_ERROR, /* needs an operator's attention */
     LOG_LEVEL_WARNING,
     LOG_LEVEL_NOTICE, /* a VIP or a node has changed state */

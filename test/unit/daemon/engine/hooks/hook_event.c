@@ -57,8 +57,7 @@ static void test_each_change_is_the_event_that_is_documented(void **state)
 
         assert_int_equal(call != nullptr, cases[i].event != nullptr);
         if (call != nullptr) {
-            assert_string_equal(ipc_hook_event_name((enum ipc_hook_event)call->event),
-                                cases[i].event);
+            assert_string_equal(ipc_hook_event_name(call->event), cases[i].event);
             assert_string_equal(call->state, cases[i].state);
             assert_string_equal(call->reason, "because");
             assert_string_equal(call->vip, is_check ? "" : "web");

@@ -182,8 +182,8 @@ static void mark_absent_peers(struct session *session)
 /* --- listening --- */
 
 /* Opens a socket for VRRP; `offset` locates the protocol field in the IP header. */
-static int open_vrrp(uint16_t ethertype, uint32_t offset, const uint8_t group[static 6],
-                     const struct doctor *doctor)
+[[nodiscard]] static int open_vrrp(uint16_t ethertype, uint32_t offset,
+                                   const uint8_t group[static 6], const struct doctor *doctor)
 {
     struct sock_filter code[] = {
         BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offset),
@@ -206,7 +206,7 @@ static int open_vrrp(uint16_t ethertype, uint32_t offset, const uint8_t group[st
 }
 
 /* Opens a socket for UDP packets on any port that begin with a heartbeat's magic [SPEC D1]. */
-static int open_heartbeats(void)
+[[nodiscard]] static int open_heartbeats(void)
 {
     struct sock_filter code[] = {
         BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 9),

@@ -175,7 +175,8 @@ static const struct conf_address *find_affected(const struct doctor *doctor,
 }
 
 /* Returns a duplicate of the socket's descriptor, or -errno. Needs Linux 5.6 and ptrace access. */
-static int duplicate_descriptor(const struct doctor *doctor, long pid, unsigned long inode)
+[[nodiscard]] static int duplicate_descriptor(const struct doctor *doctor, long pid,
+                                              unsigned long inode)
 {
     const int theirs = doctor_find_descriptor(doctor, pid, inode);
     const int process = (int)syscall(SYS_pidfd_open, (pid_t)pid, 0);

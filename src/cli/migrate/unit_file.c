@@ -46,7 +46,7 @@ bool unit_file_exists(const struct unit_file *file)
 }
 
 /* Returns 0 or -errno. */
-static int write_draft(const char *path, const char *text, const char *wanted_by)
+[[nodiscard]] static int write_draft(const char *path, const char *text, const char *wanted_by)
 {
     const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 
@@ -61,7 +61,7 @@ static int write_draft(const char *path, const char *text, const char *wanted_by
 }
 
 /* Returns 0 or -errno. The unit appears last, so one that exists is complete and was enabled. */
-static int publish(const struct paths *paths)
+[[nodiscard]] static int publish(const struct paths *paths)
 {
     if (mkdir(paths->wants, 0755) < 0 && errno != EEXIST)
         return -errno;

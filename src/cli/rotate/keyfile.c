@@ -153,7 +153,7 @@ int keyfile_read(int fd, char *text, size_t size)
                : -EINVAL;
 }
 
-static int copy_attributes(int from, int to)
+[[nodiscard]] static int copy_attributes(int from, int to)
 {
     char names[ATTRIBUTES_MAX];
     char value[ATTRIBUTES_MAX];
@@ -173,7 +173,7 @@ static int copy_attributes(int from, int to)
     return 0;
 }
 
-static int write_copy(int fd, int original, const char *text)
+[[nodiscard]] static int write_copy(int fd, int original, const char *text)
 {
     struct stat status;
 

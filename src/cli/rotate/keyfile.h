@@ -51,13 +51,13 @@ struct keyfile {
 
 /* Opens and locks a key file; the caller closes `ret`. Returns 0 or -errno: -EWOULDBLOCK if another
  * process holds the lock. */
-int keyfile_open(const char *path, struct keyfile *ret);
+[[nodiscard]] int keyfile_open(const char *path, struct keyfile *ret);
 void keyfile_close(const struct keyfile *file);
 
 /* Reads the rest of a file as a string. Returns 0 or -errno: -EINVAL if it is too long or
  * binary. */
-int keyfile_read(int fd, char *text, size_t size);
+[[nodiscard]] int keyfile_read(int fd, char *text, size_t size);
 
 /* Replaces the file, or the target of a symbolic link, preserving owner, group, mode and extended
  * attributes. Returns 0, or -errno with the file unchanged. */
-int keyfile_replace(const struct keyfile *file, const char *text);
+[[nodiscard]] int keyfile_replace(const struct keyfile *file, const char *text);

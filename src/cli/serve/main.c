@@ -53,7 +53,7 @@ static bool may_connect(const struct privilege_user *user, const char *socket)
 
 /* Lowers the CPU priority and drops all capabilities. Root also switches to the daemon's user, if
  * that user may connect to `socket`. Returns 0 or -errno. */
-static int confine_user(const char *socket)
+[[nodiscard]] static int confine_user(const char *socket)
 {
     struct privilege_user user = privilege_find_user();
 
@@ -63,7 +63,7 @@ static int confine_user(const char *socket)
 }
 
 /* Denies all file access and installs the system call filter. Returns 0 or -errno. */
-static int confine_server(void)
+[[nodiscard]] static int confine_server(void)
 {
     const struct sandbox_list list = {calls, ARRAY_SIZE(calls), .uses_sockets = true,
                                       .is_server = true};

@@ -275,7 +275,7 @@ static void on_watchdog_timer(uv_timer_t *timer)
     ipc_alive_reset(checker->descriptors.alive, 2 * IPC_ALIVE_S);
 }
 
-static int open_channels(struct checker *checker)
+[[nodiscard]] static int open_channels(struct checker *checker)
 {
     const struct checker_descriptors *fds = &checker->descriptors;
     struct channel *const channels[] = {&checker->parent, &checker->keeper, &checker->gateway,
@@ -315,7 +315,7 @@ static int open_channels(struct checker *checker)
     return error;
 }
 
-static int open_all(struct checker *checker)
+[[nodiscard]] static int open_all(struct checker *checker)
 {
     uv_loop_t *loop = &checker->loop;
     int error = uv_loop_init(loop);

@@ -128,7 +128,8 @@ static void lock_keys(struct engine *engine)
 }
 
 /* Applies the startup configuration, and receives the keyring from the parent. */
-static int apply_setup(struct engine *engine, const struct ipc_setup *setup, int parent_fd)
+[[nodiscard]] static int apply_setup(struct engine *engine, const struct ipc_setup *setup,
+                                     int parent_fd)
 {
     uint64_t incarnation = 0;
 
@@ -224,7 +225,8 @@ static void on_request(void *arg, const struct control_request *request, struct 
     }
 }
 
-static int open_inputs(struct engine *engine, const struct engine_descriptors *descriptors)
+[[nodiscard]] static int open_inputs(struct engine *engine,
+                                     const struct engine_descriptors *descriptors)
 {
     const struct keeper_link_handlers keeper = {.message = from_keeper_message,
                                                 .gone = on_keeper_gone,
@@ -374,7 +376,8 @@ static void on_bind(uv_timer_t *timer)
 }
 
 /* Opens the loop and its handles. Returns 0 or -errno, without cleanup: the process exits. */
-static int open_all(struct engine *engine, const struct engine_descriptors *descriptors)
+[[nodiscard]] static int open_all(struct engine *engine,
+                                  const struct engine_descriptors *descriptors)
 {
     const struct udp_handlers udp = {driver_on_datagram, driver_on_unreachable, engine};
 

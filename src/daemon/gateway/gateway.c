@@ -43,8 +43,8 @@ bool gateway_is_needed(const struct conf *conf)
 }
 
 /* Probes the gateway at the MAC address `to`, or by broadcast. Returns 0 or -errno. */
-static int send_probe(const struct prober *prober, const struct conf_address *address,
-                      const uint8_t *to)
+[[nodiscard]] static int send_probe(const struct prober *prober, const struct conf_address *address,
+                                    const uint8_t *to)
 {
     struct host host;
     int result = host_read(&host);
@@ -95,7 +95,7 @@ static void search(const struct prober *prober, struct target *target)
 }
 
 /* Starts one run of a check. Returns 0 or -errno. */
-static int start_check(struct prober *prober, const struct conf_address *address)
+[[nodiscard]] static int start_check(struct prober *prober, const struct conf_address *address)
 {
     struct target *target = find_target(prober, address);
 

@@ -126,7 +126,7 @@ static void assign_interface(struct keeper *keeper, unsigned vip, const char *na
     keeper->interface_of[vip] = (uint8_t)(interfaces_find(keeper, name) - keeper->interfaces);
 }
 
-static int open_kernel(struct keeper *keeper)
+[[nodiscard]] static int open_kernel(struct keeper *keeper)
 {
     int result = loop_waiter_open(&keeper->waiter);
 
@@ -153,7 +153,7 @@ static int open_kernel(struct keeper *keeper)
 }
 
 /* Removes leftovers, then reads the current links and addresses. */
-static int read_kernel_state(struct keeper *keeper)
+[[nodiscard]] static int read_kernel_state(struct keeper *keeper)
 {
     int result = addresses_remove_leftovers(keeper);
 

@@ -31,7 +31,7 @@ struct child_fds {
 };
 
 /* Returns 0 or -errno. */
-int child_init(struct child *child, const char *name);
+[[nodiscard]] int child_init(struct child *child, const char *name);
 
 bool child_is_running(const struct child *child);
 

@@ -343,7 +343,7 @@ static void close_fixed_ends(struct parent *parent)
     fd_close(&parent->expiry_fd);
 }
 
-static int set_priority(pid_t pid, int priority)
+[[nodiscard]] static int set_priority(pid_t pid, int priority)
 {
     const struct sched_param param = {.sched_priority = priority};
 

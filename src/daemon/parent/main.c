@@ -59,7 +59,8 @@ static void report_error(const struct options *options, const char *text)
         log_error("%s", text);
 }
 
-static int run(const struct options *options, struct ipc_setup *setup, struct launch_title title)
+[[nodiscard]] static int run(const struct options *options, struct ipc_setup *setup,
+                             struct launch_title title)
 {
     struct conf *conf = &setup->conf;
     const char *obstacle = launch_obstacle();

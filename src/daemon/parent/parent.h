@@ -174,14 +174,14 @@ void seeds_step(struct parent *parent);
 void seeds_end(struct parent *parent);
 /* Confines the child that parses DNS replies to what getaddrinfo() needs. Above all, it can no
  * longer read the key file or run programs. Returns 0 or -errno. */
-int resolver_confine(const struct privilege_user *user);
+[[nodiscard]] int resolver_confine(const struct privilege_user *user);
 
 /* Deletes the VIPs that a killed keepalived container has left, unless a VRRP daemon runs or the
  * host may need one of them. Logs each deletion and each failure. Needs CAP_NET_ADMIN. */
 void leftovers_delete(const struct conf *conf);
 
 /* Prepares the table of children and the sockets between them. Returns 0 or -errno. */
-int children_init(struct parent *parent);
+[[nodiscard]] int children_init(struct parent *parent);
 /* Starts the children that the configuration needs, then drops the parent's privileges. Like the
  * next two functions, it returns 0, or logs the reason and returns -1. */
 int children_start(struct parent *parent);

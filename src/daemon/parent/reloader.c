@@ -235,7 +235,7 @@ static void describe_reload(const struct parent *parent, const struct conf_reloa
  * to switch. Neither process gets the arguments of checks and hooks. Returns 0, or -errno if the
  * keeper is unreachable. The engine must then keep running, so that no other node takes over before
  * the addresses expire. */
-static int send_offer(struct parent *parent, const struct conf_reload *change)
+[[nodiscard]] static int send_offer(struct parent *parent, const struct conf_reload *change)
 {
     struct child *keeper = &parent->children[CHILD_KEEPER];
     struct child *engine = &parent->children[CHILD_ENGINE];

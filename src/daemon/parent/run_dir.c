@@ -29,7 +29,7 @@
 #define IN_USE_WAIT_US 50000
 
 /* Opens the directory of `path`, creating it if necessary. Returns the descriptor or -errno. */
-static int open_directory(const char *path)
+[[nodiscard]] static int open_directory(const char *path)
 {
     char copy[sizeof(((struct sockaddr_un *)0)->sun_path)];
 
@@ -55,7 +55,7 @@ static bool is_listened_on(const struct sockaddr_un *address)
 
 /* Removes a socket that has no listener. Returns 0, -EADDRINUSE if it has one, or another
  * -errno. */
-static int remove_stale(const struct sockaddr_un *address)
+[[nodiscard]] static int remove_stale(const struct sockaddr_un *address)
 {
     struct stat status;
 
@@ -79,7 +79,7 @@ static bool has_group(const char *path, gid_t group)
 
 /* Creates the socket with mode 0660 before changing its group, so that its permissions are never
  * too wide. */
-static int bind_with_mode(int fd, const struct sockaddr_un *address)
+[[nodiscard]] static int bind_with_mode(int fd, const struct sockaddr_un *address)
 {
     const struct group *group = getgrnam(PRIVILEGE_GROUP);
     const mode_t mask = umask(0117);
@@ -98,7 +98,7 @@ static int bind_with_mode(int fd, const struct sockaddr_un *address)
 
 /* Returns the socket or -errno. The caller has locked the directory, so two daemons that start at
  * once take turns. */
-static int open_locked(const struct sockaddr_un *address)
+[[nodiscard]] static int open_locked(const struct sockaddr_un *address)
 {
     const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     int result = fd < 0 ? -errno : remove_stale(address);
@@ -222,7 +222,7 @@ int note_write(const char *path, const char *text)
     return result;
 }
 
-static int write_voted_note(const char *path, const struct abstain_note *note)
+[[nodiscard]] static int write_voted_note(const char *path, const struct abstain_note *note)
 {
     char text[NOTE_MAX];
 
@@ -233,7 +233,7 @@ static int write_voted_note(const char *path, const struct abstain_note *note)
 
 /* Removes the vote file when it cannot be updated. That is safe: without it, the next run does not
  * vote until the longest possible lease has passed. */
-static int drop_voted_note(const char *path, const char *reason, int error)
+[[nodiscard]] static int drop_voted_note(const char *path, const char *reason, int error)
 {
     log_warning("%s: %s; after a restart this node will not vote for %u s", reason,
                 strerror(-error), (unsigned)(LEASE_MAX_MS / 1000));

@@ -11,7 +11,7 @@
 
 /* Creates the control socket with its owner and mode. Returns the listening descriptor
  * (close-on-exec, non-blocking), -EADDRINUSE while another daemon listens, or another -errno. */
-int control_socket_try(const char *path);
+[[nodiscard]] int control_socket_try(const char *path);
 
 /* Like control_socket_try(), but gives another daemon a second to exit. On failure, logs the reason
  * and returns -1. */
@@ -22,10 +22,10 @@ int control_socket_open(const char *path);
 void control_socket_close(int fd, const char *path);
 
 /* Reads the kernel's boot id. Returns 0, or -errno with `ret` empty. */
-int boot_id_read(char ret[static BOOT_ID_BYTES]);
+[[nodiscard]] int boot_id_read(char ret[static BOOT_ID_BYTES]);
 
 /* Replaces a file atomically, without waiting for the disk. Returns 0 or -errno. */
-int note_write(const char *path, const char *text);
+[[nodiscard]] int note_write(const char *path, const char *text);
 
 /* A file that records how long the votes cast by earlier runs may remain valid. Without it, a node
  * does not vote until the longest possible lease has passed [SPEC R99]. Times are in ms of

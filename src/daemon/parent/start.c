@@ -143,7 +143,7 @@ static int wait_for_name(struct parent *parent, uint64_t retry_ns)
 
 /* Defers signals to the loop, and ignores SIGPIPE so that a closed log pipe cannot kill the
  * daemon. */
-static int open_descriptors(struct parent *parent)
+[[nodiscard]] static int open_descriptors(struct parent *parent)
 {
     sigset_t set;
 
@@ -378,7 +378,7 @@ static bool replaces_keepalived_image(const struct parent *parent)
            conf_environment_has_keepalived_vips();
 }
 
-static int run(struct parent *parent)
+[[nodiscard]] static int run(struct parent *parent)
 {
     if (keys_read(parent->keys, &parent->setup->conf) < 0)
         return START_EXIT_CONF;

@@ -71,7 +71,7 @@ static void cluster_file_read(const struct conf *conf, const struct cluster_file
 }
 
 /* Writes and syncs a new file. Returns 0 or -errno. */
-static int write_new(int directory, const char *name, const char *text, size_t length)
+[[nodiscard]] static int write_new(int directory, const char *name, const char *text, size_t length)
 {
     int error = 0;
 
@@ -107,7 +107,8 @@ static bool has_content(int directory, const char *name, const char *text, size_
 }
 
 /* Replaces a file atomically, unless it already has this text. */
-static int file_replace(int directory, const char *name, const char *text, size_t length)
+[[nodiscard]] static int file_replace(int directory, const char *name, const char *text,
+                                      size_t length)
 {
     char new_name[NAME_MAX];
 
@@ -140,7 +141,7 @@ static void parse_drained_line(struct drained *drain, const struct conf *conf, c
 }
 
 /* Creates the directory now if it is missing, because no process is allowed to do so later. */
-static int open_directory(const char *path)
+[[nodiscard]] static int open_directory(const char *path)
 {
     const int made = mkdir(path, 0755);
     const int fd =

@@ -49,7 +49,7 @@ struct state {
 };
 
 /* Returns the descriptor of the event archive, or -errno. */
-static int open_events(int directory)
+[[nodiscard]] static int open_events(int directory)
 {
     const int flags = O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK;
     struct stat status;
@@ -71,7 +71,7 @@ static int open_events(int directory)
 
 /* Drops privileges. Switches to the engine's user only if that user owns state_dir, because this
  * process must create files there. */
-static int confine(struct state *state)
+[[nodiscard]] static int confine(struct state *state)
 {
     const struct sandbox_list list = {.calls = calls, .count = ARRAY_SIZE(calls)};
     const struct state_setup *setup = state->setup;

@@ -17,7 +17,7 @@
 #define LIST_BYTES        512
 #define DESCRIPTION_BYTES (2 * LIST_BYTES + 32)
 
-static int read_host(struct host *ret)
+[[nodiscard]] static int read_host(struct host *ret)
 {
     const int result = host_read(ret);
 

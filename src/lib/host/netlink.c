@@ -25,7 +25,7 @@
 
 #define DUMP_TRIES 100
 
-static int open_socket(int protocol, struct nl_sock **ret)
+[[nodiscard]] static int open_socket(int protocol, struct nl_sock **ret)
 {
     *ret = nl_socket_alloc();
     if (*ret == nullptr)
@@ -158,7 +158,8 @@ static bool handle_reply(struct replies *replies, struct nlmsghdr *message)
 }
 
 /* Sends requests and reads the replies. Returns 0, or -errno if their outcome is unknown. */
-static int exchange(struct nl_sock *socket, void *bytes, size_t length, struct replies *replies)
+[[nodiscard]] static int exchange(struct nl_sock *socket, void *bytes, size_t length,
+                                  struct replies *replies)
 {
     alignas(struct nlmsghdr) char buffer[REPLY_BYTES];
     bool complete = false;
@@ -180,8 +181,8 @@ static int exchange(struct nl_sock *socket, void *bytes, size_t length, struct r
     return 0;
 }
 
-static int query_once(struct netlink *netlink, struct nlmsghdr *request,
-                      struct netlink_visitor visitor)
+[[nodiscard]] static int query_once(struct netlink *netlink, struct nlmsghdr *request,
+                                    struct netlink_visitor visitor)
 {
     const bool is_dump = (request->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
     struct replies replies = {.first = ++netlink->sequence, .count = 1, .visitor = visitor};

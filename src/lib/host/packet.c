@@ -29,7 +29,8 @@ int packet_attach_filter(int fd, struct sock_fprog filter)
     return 0;
 }
 
-static int open_with_filter(int family, int type, int protocol, struct sock_fprog filter)
+[[nodiscard]] static int open_with_filter(int family, int type, int protocol,
+                                          struct sock_fprog filter)
 {
     const int fd = socket(family, type | SOCK_CLOEXEC | SOCK_NONBLOCK, protocol);
 
@@ -141,8 +142,8 @@ uint32_t packet_address_tail(const struct conf_address *address)
     return bytes_get32(address->bytes + (address->family == AF_INET ? 0 : 12));
 }
 
-static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
-                      const struct packet_wanted *wanted)
+[[nodiscard]] static int listen_for(unsigned ifindex, uint8_t family, bool by_target,
+                                    const struct packet_wanted *wanted)
 {
     const struct sock_filter accept = BPF_STMT(BPF_RET | BPF_K, CAPTURE_BYTES);
     const struct sock_filter refuse = BPF_STMT(BPF_RET | BPF_K, 0);

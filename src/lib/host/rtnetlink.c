@@ -140,8 +140,8 @@ static void visit_link(void *arg, struct nlmsghdr *message)
     (void)kernel_link_parse(message, arg);
 }
 
-static int get_link(struct netlink *netlink, unsigned ifindex, const char *name,
-                    struct kernel_link *ret)
+[[nodiscard]] static int get_link(struct netlink *netlink, unsigned ifindex, const char *name,
+                                  struct kernel_link *ret)
 {
     const struct ifinfomsg header = {.ifi_index = (int)ifindex};
     struct nl_msg *request = netlink_request(RTM_GETLINK, 0, &header, sizeof(header));
@@ -286,7 +286,8 @@ static struct nl_msg *route_request(int type, int flags, const struct conf_route
     return request;
 }
 
-static int add_route(struct netlink *netlink, const struct rtnetlink_route *route, int flags)
+[[nodiscard]] static int add_route(struct netlink *netlink, const struct rtnetlink_route *route,
+                                   int flags)
 {
     struct nl_msg *request = route_request(RTM_NEWROUTE, NLM_F_CREATE | flags, route->route);
 

@@ -69,7 +69,7 @@ unsigned vrrp_daemon_count_sockets(FILE *table, uint8_t family)
     return sockets > markers ? sockets - markers : 0;
 }
 
-static int has_socket(const char *root, uint8_t family)
+[[nodiscard]] static int has_socket(const char *root, uint8_t family)
 {
     char path[PATH_MAX];
 

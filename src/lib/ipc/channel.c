@@ -15,7 +15,7 @@ union rights {
     char bytes[CMSG_SPACE(sizeof(int))];
 };
 
-static int send_error(void)
+[[nodiscard]] static int send_error(void)
 {
     return errno == ECONNRESET || errno == ENOTCONN ? -EPIPE : -errno;
 }
@@ -57,7 +57,8 @@ long ipc_receive_raw(int fd, void *ret, size_t size)
 }
 
 /* Converts a result of ipc_receive_raw() to one of ipc_receive(). */
-static int classify(enum ipc_direction direction, const void *message, size_t size, long length)
+[[nodiscard]] static int classify(enum ipc_direction direction, const void *message, size_t size,
+                                  long length)
 {
     if (length <= 0)
         return length == 0 ? -EPIPE : length == -EINTR ? -EAGAIN : (int)length;

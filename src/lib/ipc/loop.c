@@ -43,7 +43,7 @@ void loop_reset_watchdog(struct loop *loop, int alive_fd)
     loop_wake_at(loop, loop->now_ns + IPC_ALIVE_SLEEP_MS * NS_PER_MS);
 }
 
-static int wait_ms(struct loop *loop, int timeout_ms)
+[[nodiscard]] static int wait_ms(struct loop *loop, int timeout_ms)
 {
     return poll(loop->sources, loop->count, timeout_ms) < 0 ? -errno : 0;
 }
@@ -102,7 +102,7 @@ static bool update_set(struct loop_waiter *waiter, const struct loop *loop)
 /* To sleep on more than nine descriptors, poll() allocates a page each time. On a host that is
  * short of memory, it then waits for the disk for seconds. So epoll sleeps, and poll() only looks.
  */
-static int wait_for_sources(struct loop *loop, struct loop_waiter *waiter)
+[[nodiscard]] static int wait_for_sources(struct loop *loop, struct loop_waiter *waiter)
 {
     struct epoll_event event;
 

@@ -121,7 +121,7 @@ void launch_ignore_signals(void)
 }
 
 /* Moves the descriptors to the numbers that the program expects, and `*file` out of their way. */
-static int renumber_fds(const struct launch_program *program, int *file)
+[[nodiscard]] static int renumber_fds(const struct launch_program *program, int *file)
 {
     int aside[LAUNCH_FDS_MAX + 1];
 

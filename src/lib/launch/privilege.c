@@ -40,7 +40,7 @@ struct privilege_user privilege_find_user(void)
  * is not permitted). It is merely a second safeguard, because no_new_privs already rules out new
  * capabilities.
  */
-static int apply_sets(bool bounds)
+[[nodiscard]] static int apply_sets(bool bounds)
 {
     if (bounds)
         (void)!capng_apply(CAPNG_SELECT_BOUNDS);
@@ -50,7 +50,7 @@ static int apply_sets(bool bounds)
     return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0 ? -errno : 0;
 }
 
-static int change_user(const struct privilege_user *user, bool drop_groups)
+[[nodiscard]] static int change_user(const struct privilege_user *user, bool drop_groups)
 {
     const bool bounds = capng_have_capability(CAPNG_EFFECTIVE, CAP_SETPCAP) != 0;
     const unsigned flags = (drop_groups ? (unsigned)CAPNG_DROP_SUPP_GRP : 0U) |

@@ -23,7 +23,7 @@
     (LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE | LANDLOCK_ACCESS_FS_MAKE_REG | \
      LANDLOCK_ACCESS_FS_REMOVE_FILE)
 
-static int allow(int rules, const char *path, uint64_t rights)
+[[nodiscard]] static int allow(int rules, const char *path, uint64_t rights)
 {
     struct landlock_path_beneath_attr beneath = {.allowed_access = rights};
     int result = 0;
@@ -38,7 +38,7 @@ static int allow(int rules, const char *path, uint64_t rights)
 }
 
 /* Returns the descriptor of a ruleset that allows nothing, or -errno. */
-static int create_ruleset(void)
+[[nodiscard]] static int create_ruleset(void)
 {
     const struct landlock_ruleset_attr handled = {.handled_access_fs = RIGHTS_ABI_1};
     const int rules = (int)syscall(SYS_landlock_create_ruleset, &handled, sizeof(handled), 0);
@@ -47,7 +47,7 @@ static int create_ruleset(void)
 }
 
 /* Enforces the ruleset unless `result` is an error, and closes it. */
-static int enforce(int rules, int result)
+[[nodiscard]] static int enforce(int rules, int result)
 {
     if (result == 0 && syscall(SYS_landlock_restrict_self, rules, 0) < 0)
         result = -errno;

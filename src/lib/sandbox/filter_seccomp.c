@@ -162,7 +162,7 @@ static void on_violation(int number, siginfo_t *info, void *)
     _exit(128 + number);
 }
 
-static int set_handler(void)
+[[nodiscard]] static int set_handler(void)
 {
     struct sigaction action = {.sa_sigaction = on_violation,
                                .sa_flags = (int)(SA_SIGINFO | SA_RESETHAND | SA_NODEFER)};
@@ -254,7 +254,7 @@ static int fill_filter(scmp_filter_ctx filter, const struct sandbox_list *list)
 }
 
 /* Loads the filter unless `result` is an error, and frees it. */
-static int load(scmp_filter_ctx filter, int result)
+[[nodiscard]] static int load(scmp_filter_ctx filter, int result)
 {
     if (result == 0)
         result = seccomp_load(filter); /* sets no_new_privs too */

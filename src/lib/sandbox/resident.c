@@ -85,7 +85,7 @@ static int load_segments(struct dl_phdr_info *object, size_t, void *)
 
 /* Data is locked once it is used, so unused tables cost nothing. Code is read in now, because a
  * failover runs code that has never run. */
-static int lock_mappings(void)
+[[nodiscard]] static int lock_mappings(void)
 {
     if (mlockall(MCL_CURRENT | MCL_ONFAULT) < 0)
         return -errno;

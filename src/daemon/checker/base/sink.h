@@ -9,4 +9,4 @@
 /* Starts a sink if the pipe with the read end `fd` still has a writer. The sink exits when the last
  * writer closes the pipe, and init reaps it. The caller must close `fd` without reading it again.
  * Returns 0 or -errno. */
-int sink_start(int fd);
+[[nodiscard]] int sink_start(int fd);

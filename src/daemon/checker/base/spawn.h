@@ -47,7 +47,7 @@ struct spawn_plan {
 
 /* Starts a program. Returns 0 or -errno. `*ret` is valid until `ended` or spawn_kill() is
  * called. */
-int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **ret);
+[[nodiscard]] int spawn_start(uv_loop_t *loop, const struct spawn_plan *plan, struct spawn **ret);
 
 /* Kills the program and its descendants without waiting. `ended` is not called. Accepts nullptr. */
 void spawn_kill(struct spawn *spawn);

@@ -31,11 +31,12 @@ struct tasks {
 
 /* Ends the tasks of removed checks and starts those of new ones; unchanged checks keep their
  * schedule and state. `setup` must stay valid until the next call returns. Returns 0 or -ENOMEM. */
-int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup);
+[[nodiscard]] int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup);
 
 /* Starts and ends the tasks of holder_only checks. Call this after tasks_configure(), and whenever
  * `holding` may have changed. Returns 0 or -ENOMEM. */
-int tasks_follow(struct tasks *tasks, const struct ipc_setup *setup, struct holding holding);
+[[nodiscard]] int tasks_follow(struct tasks *tasks, const struct ipc_setup *setup,
+                               struct holding holding);
 
 /* Passes a reply from the gateway process to the gateway checks. */
 void tasks_pass_reply(struct tasks *tasks, const struct ipc_neighbour *answer);

@@ -66,7 +66,7 @@ void task_follow(struct task *task, struct holding holding);
 bool task_is_in_start_period(const struct task *task);
 
 /* Starts the program of the current run, whose `ended` gets the task. Returns 0 or -errno. */
-int task_spawn(struct task *task, struct spawn_plan *plan);
+[[nodiscard]] int task_spawn(struct task *task, struct spawn_plan *plan);
 /* The `stop` function of a check that calls task_spawn(). */
 void task_kill(struct task *task);
 /* Starts a run now, unless one is in progress. */

@@ -126,8 +126,8 @@ int tasks_configure(struct tasks *tasks, const struct ipc_setup *setup)
     return result;
 }
 
-static int follow_check(struct tasks *tasks, const struct ipc_setup *setup, unsigned index,
-                        struct holding holding)
+[[nodiscard]] static int follow_check(struct tasks *tasks, const struct ipc_setup *setup,
+                                      unsigned index, struct holding holding)
 {
     const struct conf_check *check = &setup->conf.checks[index];
     const uint32_t vips = conf_check_vips(&setup->conf, check);

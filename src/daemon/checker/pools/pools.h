@@ -41,11 +41,11 @@ struct pools {
 };
 
 /* Set `watchers` first, and zero the rest. Returns 0 or -errno. */
-int pools_open(struct pools *pools, int conns);
+[[nodiscard]] int pools_open(struct pools *pools, int conns);
 void pools_close(struct pools *pools);
 
 /* Applies a configuration, which must stay valid until the next call returns. The pools on an
  * unchanged socket keep their containers. Returns 0 or -ENOMEM. */
-int pools_configure(struct pools *pools, const struct ipc_setup *setup);
+[[nodiscard]] int pools_configure(struct pools *pools, const struct ipc_setup *setup);
 
 void pools_apply_order(struct pools *pools, const struct ipc_pool_order *order);

@@ -36,7 +36,7 @@ struct ports_link {
 
 /* Set `changed` and `arg` first, and zero the rest. `fd` is IPC_CHECKER_FD_CONNS, or -1. Returns 0
  * or -errno. The link must stay allocated until the loop has run after ports_link_close(). */
-int ports_link_open(struct ports_link *link, uv_loop_t *loop, int fd);
+[[nodiscard]] int ports_link_open(struct ports_link *link, uv_loop_t *loop, int fd);
 void ports_link_close(struct ports_link *link);
 
 /*

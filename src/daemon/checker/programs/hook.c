@@ -311,7 +311,7 @@ static void prepare_call(struct hook *hook, const char *event, const struct conf
 }
 
 /* Completes the plan, then starts the program and its timeout. Returns 0 or -errno. */
-static int start_program(struct hook *hook, struct spawn_plan *plan)
+[[nodiscard]] static int start_program(struct hook *hook, struct spawn_plan *plan)
 {
     plan->spares_descendants = true;
     plan->lingering = &hook->lingering;
@@ -324,7 +324,7 @@ static int start_program(struct hook *hook, struct spawn_plan *plan)
     return error;
 }
 
-static int start_hook(struct hook *hook, const struct ipc_hook_call *call)
+[[nodiscard]] static int start_hook(struct hook *hook, const struct ipc_hook_call *call)
 {
     const char *arguments[CONF_ARGUMENTS_MAX + 1] = {nullptr};
     struct environment environment;
@@ -353,8 +353,8 @@ static const struct conf_notify *find_notify(const struct conf *conf,
 }
 
 /* Fills in what is known of the result before the script runs. Returns 0 or -errno. */
-static int prepare_notify(struct hook *hook, const struct script_request *request,
-                          const struct ipc_hook_call *call)
+[[nodiscard]] static int prepare_notify(struct hook *hook, const struct script_request *request,
+                                        const struct ipc_hook_call *call)
 {
     struct hook_notify *notify = &hook->notify;
     const struct executed_script script = executed_guess_script(request->arguments);
@@ -378,8 +378,8 @@ static int prepare_notify(struct hook *hook, const struct script_request *reques
     return 0;
 }
 
-static int start_notify(struct hook *hook, const struct conf_notify *notify,
-                        const struct ipc_hook_call *call)
+[[nodiscard]] static int start_notify(struct hook *hook, const struct conf_notify *notify,
+                                      const struct ipc_hook_call *call)
 {
     struct script_request request = {.user = conf_word(hook->conf, &notify->user, 0),
                                      .node = hook->node};

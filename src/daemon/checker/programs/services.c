@@ -154,7 +154,8 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
 
 /* Runs systemctl. A stop skips the units that are still needed, and does nothing if all of them
  * are. Returns 0 or -errno. */
-static int run_systemctl(struct services *services, const struct job *job, struct spawn **ret)
+[[nodiscard]] static int run_systemctl(struct services *services, const struct job *job,
+                                       struct spawn **ret)
 {
     const char *words[WORDS_MAX] = {SYSTEMCTL, "--no-ask-password"};
     const struct spawn_plan plan = {.arguments = words,

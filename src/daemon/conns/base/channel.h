@@ -12,5 +12,5 @@ struct channels {
 };
 
 /* Opens the sockets. Returns 0 or -errno; call channels_close() in either case. */
-int channels_open(struct channels *channels);
+[[nodiscard]] int channels_open(struct channels *channels);
 void channels_close(struct channels *channels);

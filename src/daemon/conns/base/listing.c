@@ -127,7 +127,7 @@ static size_t write_filter(const struct listing *listing, struct condition *ret)
     return count;
 }
 
-static int list_family(struct netlink *diag, struct listing *listing, uint8_t family)
+[[nodiscard]] static int list_family(struct netlink *diag, struct listing *listing, uint8_t family)
 {
     const struct inet_diag_req_v2 header = {.sdiag_family = family,
                                             .sdiag_protocol = IPPROTO_TCP,
@@ -145,7 +145,7 @@ static int list_family(struct netlink *diag, struct listing *listing, uint8_t fa
     return result == -ENOENT && family == AF_INET6 ? 0 : result; /* a kernel without IPv6 */
 }
 
-static int list_sockets(struct netlink *diag, struct listing *listing)
+[[nodiscard]] static int list_sockets(struct netlink *diag, struct listing *listing)
 {
     const int result = list_family(diag, listing, AF_INET);
 

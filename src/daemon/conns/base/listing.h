@@ -18,7 +18,7 @@ struct listing {
 };
 
 /* Fills `listing->flows`. Returns 0, or -errno if the sockets cannot be listed. */
-int listing_run(struct channels *kernel, struct listing *listing);
+[[nodiscard]] int listing_run(struct channels *kernel, struct listing *listing);
 
 /* A conntrack entry. Its ports are in host byte order, and 0 if the protocol has none. */
 struct conntrack_entry {

@@ -40,7 +40,7 @@ static const char *device_name(uint32_t tag, char ret[static IFNAMSIZ])
 /* Creates the device for the parked addresses, or sets it down. It is a bridge, because the kernel
  * modules of other device types create extra devices when loaded, and network managers configure
  * Ethernet devices. */
-static int make_device(struct netlink *route, uint32_t tag, uint32_t *ret_ifindex)
+[[nodiscard]] static int make_device(struct netlink *route, uint32_t tag, uint32_t *ret_ifindex)
 {
     const struct ifinfomsg header = {.ifi_change = IFF_UP};
     struct kernel_link link;
@@ -72,7 +72,8 @@ static struct nl_msg *rule_request(int type, uint8_t family, uint32_t tag)
     return request;
 }
 
-static int add_rules(struct netlink *route, uint32_t tag, uint8_t family, const char *interface)
+[[nodiscard]] static int add_rules(struct netlink *route, uint32_t tag, uint8_t family,
+                                   const char *interface)
 {
     const uint8_t protocols[] = {IPPROTO_TCP, IPPROTO_UDP,
                                  family == AF_INET ? IPPROTO_ICMP : IPPROTO_ICMPV6};
@@ -151,7 +152,7 @@ static bool is_parked(const struct job *job, unsigned i)
     return job->parking->has[i] && vip_ref_address(job->vip, i)->family == job->family;
 }
 
-static int put_addresses(const struct job *job)
+[[nodiscard]] static int put_addresses(const struct job *job)
 {
     const unsigned count = vip_ref_count(job->vip);
 
@@ -176,7 +177,7 @@ static int put_addresses(const struct job *job)
     return 0;
 }
 
-static int park_family(struct job *job, uint8_t family)
+[[nodiscard]] static int park_family(struct job *job, uint8_t family)
 {
     const uint32_t tag = parking_tag(job->vip);
     bool any = false;
@@ -250,7 +251,8 @@ static void note_route(void *arg, struct nlmsghdr *answer)
                 info.rta_expires > 0 ? (uint32_t)info.rta_expires / TICKS_PER_S : 0);
 }
 
-static int visit_routes(struct netlink *route, uint32_t tag, netlink_visit *visit, void *arg)
+[[nodiscard]] static int visit_routes(struct netlink *route, uint32_t tag, netlink_visit *visit,
+                                      void *arg)
 {
     const struct rtmsg header = {.rtm_family = AF_INET6};
     struct nl_msg *request = netlink_request(RTM_GETROUTE, NLM_F_DUMP, &header, sizeof(header));

@@ -26,8 +26,8 @@ struct parking {
 uint32_t parking_tag(struct vip_ref vip);
 
 /* Parks the addresses for `life_s`, or renews and repairs them. Returns 0 or -errno. */
-int parking_set(struct channels *kernel, struct vip_ref vip, const struct parking *parking,
-                uint32_t life_s);
+[[nodiscard]] int parking_set(struct channels *kernel, struct vip_ref vip,
+                              const struct parking *parking, uint32_t life_s);
 
 /* Finds what an earlier daemon has parked. Returns the remaining lifetime in seconds, or 0. */
 uint32_t parking_find(struct channels *kernel, struct vip_ref vip, struct parking *ret);
@@ -36,4 +36,4 @@ void parking_remove(struct channels *kernel, uint32_t tag);
 
 /* Removes the devices and rules of every VIP, configured or not, whose parked addresses have
  * expired, or of all VIPs if `all` is set. Returns how many remain, or -errno. */
-int parking_sweep(struct channels *kernel, bool all);
+[[nodiscard]] int parking_sweep(struct channels *kernel, bool all);

@@ -29,8 +29,8 @@ struct vip_link {
 };
 
 /* Reads the current state of the interface `name`. Returns 0 or -errno. */
-int vip_link_read(struct netlink *route, struct vip_ref vip, const char *name,
-                  struct vip_link *ret);
+[[nodiscard]] int vip_link_read(struct netlink *route, struct vip_ref vip, const char *name,
+                                struct vip_link *ret);
 
 /* Returns true if the client is this host itself. */
 bool vip_link_has_client(const struct vip_link *link, struct vip_ref vip, const struct flow *flow);

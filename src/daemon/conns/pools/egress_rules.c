@@ -121,7 +121,7 @@ static void add_tables(struct transaction *work)
     transaction_add_nat_chain(work, "nat_post", HOOK(NF_INET_POST_ROUTING, NAT_PRIORITY));
 }
 
-static int replace_tables(const struct egress_rules *rules)
+[[nodiscard]] static int replace_tables(const struct egress_rules *rules)
 {
     const struct egress_source *end = rules->sources + VIPS_MAX;
     struct transaction work;

@@ -59,11 +59,11 @@ void egress_rules_init(struct egress_rules *rules, struct netlink *netfilter, co
 
 /* Replaces both tables atomically with the rules for `sources`, and adds the guard. Returns 0 or
  * -errno. */
-int egress_rules_write(struct egress_rules *rules);
+[[nodiscard]] int egress_rules_write(struct egress_rules *rules);
 /* Removes all but the guard. */
 void egress_rules_remove(struct egress_rules *rules);
 
 /* Replaces the guard. It resets orphaned connections after `orphan_s`, or never if that is 0.
  * Returns 0 or -errno. */
-int egress_rules_write_guard(struct egress_rules *rules, uint32_t orphan_s);
+[[nodiscard]] int egress_rules_write_guard(struct egress_rules *rules, uint32_t orphan_s);
 void egress_rules_remove_guard(struct egress_rules *rules);

@@ -347,7 +347,8 @@ void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const 
 }
 
 /* The rules are replaced and the chains stay, because a packet could slip between two hooks. */
-static int replace_owned_table(const struct port_rules *rules, uint8_t family, bool *exists)
+[[nodiscard]] static int replace_owned_table(const struct port_rules *rules, uint8_t family,
+                                             bool *exists)
 {
     struct transaction work;
 

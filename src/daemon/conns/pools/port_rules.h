@@ -55,10 +55,10 @@ struct port_rules {
 void port_rules_init(struct port_rules *rules, struct netlink *netfilter, const char *cluster);
 
 /* Each of these replaces its table atomically, or removes it if no address is closed. */
-int port_rules_write_mapping(struct port_rules *rules);
-int port_rules_write_binding(struct port_rules *rules);
+[[nodiscard]] int port_rules_write_mapping(struct port_rules *rules);
+[[nodiscard]] int port_rules_write_binding(struct port_rules *rules);
 /* The guard expires after `life_s`, or never if that is 0. */
-int port_rules_write_guard(const struct port_rules *rules, uint32_t life_s);
+[[nodiscard]] int port_rules_write_guard(const struct port_rules *rules, uint32_t life_s);
 
 enum port_counter {
     PORT_FORWARD_ENTERED,

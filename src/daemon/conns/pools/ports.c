@@ -99,7 +99,7 @@ static void sweep_conntrack(struct ports *ports, uint32_t cut)
 
 /* --- notifications --- */
 
-static int open_monitor(int protocol, int *ret)
+[[nodiscard]] static int open_monitor(int protocol, int *ret)
 {
     const struct sockaddr_nl any = {.nl_family = AF_NETLINK};
 
@@ -201,7 +201,7 @@ static uint32_t guard_life_s(const struct ports *ports)
     return GUARD_RENEW_S + 2 * IPC_ALIVE_SLEEP_S + longest_s;
 }
 
-static int write_guard(struct ports *ports)
+[[nodiscard]] static int write_guard(struct ports *ports)
 {
     struct egress_rules *egress = &ports->outgoing.egress.rules;
 
@@ -213,7 +213,7 @@ static int write_guard(struct ports *ports)
 }
 
 /* In this order, each step can only block too much until the next one is done. */
-static int write_rules(struct ports *ports)
+[[nodiscard]] static int write_rules(struct ports *ports)
 {
     int result = port_rules_write_mapping(&ports->rules);
 
@@ -231,7 +231,7 @@ static int write_rules(struct ports *ports)
 }
 
 /* Makes the addresses plain VIPs again. Their connections are cut off first. */
-static int open_addresses(struct ports *ports, uint32_t vips)
+[[nodiscard]] static int open_addresses(struct ports *ports, uint32_t vips)
 {
     vips &= ports->rules.closed;
     if (vips == 0)

@@ -38,7 +38,7 @@ struct ports {
 };
 
 /* Opens the sockets, and removes what a killed daemon has left. Returns 0 or -errno. */
-int ports_open(struct ports *ports);
+[[nodiscard]] int ports_open(struct ports *ports);
 
 void ports_watch(const struct ports *ports, struct loop *loop);
 /* Handles what loop_wait() has reported, and does the work that is due. */

@@ -70,20 +70,21 @@ struct table {
 };
 
 /* Creates the table on the interface, with empty chains. */
-int forward_rules_create(struct channels *kernel, struct vip_ref vip, const char *interface,
-                         struct table *ret);
+[[nodiscard]] int forward_rules_create(struct channels *kernel, struct vip_ref vip,
+                                       const char *interface, struct table *ret);
 /* Replaces all rules atomically. `rules->work` need not be set. */
-int forward_rules_write(struct channels *kernel, const struct table *table,
-                        const struct rules *rules);
+[[nodiscard]] int forward_rules_write(struct channels *kernel, const struct table *table,
+                                      const struct rules *rules);
 
 struct table_set {
     enum rules_set set;
     const struct link_host *hosts; /* for RULES_FORWARDED; indexed by a connection's owner */
 };
 
-int forward_rules_insert(struct channels *kernel, const struct table *table,
-                         const struct flows *flows, struct table_set to);
-int forward_rules_empty(struct channels *kernel, const struct table *table, enum rules_set set);
+[[nodiscard]] int forward_rules_insert(struct channels *kernel, const struct table *table,
+                                       const struct flows *flows, struct table_set to);
+[[nodiscard]] int forward_rules_empty(struct channels *kernel, const struct table *table,
+                                      enum rules_set set);
 
 /* Has the kernel validate a table with every kind of rule, without installing it. */
-int forward_rules_try(struct channels *kernel, struct vip_ref vip);
+[[nodiscard]] int forward_rules_try(struct channels *kernel, struct vip_ref vip);

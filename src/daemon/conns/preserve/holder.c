@@ -102,8 +102,8 @@ static void add_owner(struct preserve_vip *state, uint8_t node, const struct lin
 
 /* Sets up forwarding to the node that is about to release the VIP. Unknown connections are not
  * forwarded if this node already has the VIP, because they would include its own. */
-static int prepare_forwarding(struct preserve_vip *state, uint8_t node,
-                              const struct link_host *host)
+[[nodiscard]] static int prepare_forwarding(struct preserve_vip *state, uint8_t node,
+                                            const struct link_host *host)
 {
     struct holder *holder = &state->holder;
     struct channels *kernel = state->context->kernel;

@@ -26,8 +26,8 @@ struct clock_timer {
 /* Creates a stopped timer. Once expired, it calls expired(arg) in every loop iteration until it is
  * set again; setting clears the expiry [timerfd_create(2)], which saves a read(). Returns 0 or
  * -errno. `timer` must stay valid until the loop has run after clock_timer_close(). */
-int clock_timer_open(struct clock_timer *timer, uv_loop_t *loop, void (*expired)(void *arg),
-                     void *arg);
+[[nodiscard]] int clock_timer_open(struct clock_timer *timer, uv_loop_t *loop,
+                                   void (*expired)(void *arg), void *arg);
 
 /* Arms the timer for `at`, which may be in the past but must not be MONO_NEVER. */
 void clock_timer_set(struct clock_timer *timer, struct mono at);

@@ -110,7 +110,7 @@ void cloud_hook_on_result(struct engine *engine, const struct ipc_hook_result *r
  * the kernel has removed its addresses [SPEC R46]. Must not be called from within step_feed(). */
 void orphan_begin(struct engine *engine);
 /* Starts watching IPC_FD_EXPIRY, unless `fd` is -1. Returns 0 or -errno. */
-int orphan_open(struct engine *engine, int fd);
+[[nodiscard]] int orphan_open(struct engine *engine, int fd);
 void orphan_close(struct engine *engine);
 /* Checks that the keeper is alive. Call every second. */
 void orphan_watch(struct engine *engine);

@@ -54,8 +54,8 @@ struct service_status {
 
 /* Starts reading `fd`, which the caller still owns and which may be -1. Returns 0 or -errno. `link`
  * must stay allocated until the loop has run after checker_link_close(). */
-int checker_link_open(struct checker_link *link, uv_loop_t *loop, int fd,
-                      const struct checker_link_handlers *handlers);
+[[nodiscard]] int checker_link_open(struct checker_link *link, uv_loop_t *loop, int fd,
+                                    const struct checker_link_handlers *handlers);
 void checker_link_close(struct checker_link *link);
 
 /* Sets `is_stalled` while the checker's loop has not run for longer than the parent needs to

@@ -36,8 +36,8 @@ struct connections_link {
 };
 
 /* Starts reading `fd`, which the caller still owns and which may be -1. Returns 0 or -errno. */
-int connections_link_open(struct connections_link *link, uv_loop_t *loop, int fd,
-                          const struct connections_link_handlers *handlers);
+[[nodiscard]] int connections_link_open(struct connections_link *link, uv_loop_t *loop, int fd,
+                                        const struct connections_link_handlers *handlers);
 
 /* Tells the conns process which VIP a request is about. */
 struct connections_link_vip {

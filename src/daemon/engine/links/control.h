@@ -79,8 +79,8 @@ struct control {
 
 /* Takes ownership of the listening socket `fd`, and serves it. Returns 0 or -errno. `control` must
  * stay valid until the loop has run after control_close(). */
-int control_open(struct control *control, uv_loop_t *loop, int fd,
-                 const struct control_source *source);
+[[nodiscard]] int control_open(struct control *control, uv_loop_t *loop, int fd,
+                               const struct control_source *source);
 
 /* Sends `pack` to every client that follows the events. */
 void control_publish(struct control *control, const struct pack *pack);

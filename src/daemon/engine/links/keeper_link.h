@@ -81,8 +81,8 @@ struct keeper_link {
 
 /* Starts reading `fd`, which the caller still owns. Returns 0 or -errno. `link` must stay allocated
  * until the loop has run after channel_close(). */
-int keeper_link_open(struct keeper_link *link, uv_loop_t *loop, int fd,
-                     const struct keeper_link_handlers *handlers);
+[[nodiscard]] int keeper_link_open(struct keeper_link *link, uv_loop_t *loop, int fd,
+                                   const struct keeper_link_handlers *handlers);
 
 /* These send the requests of ipc/ipc.h. They never fail: what cannot be sent now is sent later. */
 void keeper_link_add(struct keeper_link *link, uint8_t vip, struct mono until);

@@ -26,11 +26,11 @@ struct parent_link {
 };
 
 /* Waits for the first keyring, before the link is opened. Returns 0 or -errno. */
-int parent_link_await_keyring(struct parent_link *link, int fd);
+[[nodiscard]] int parent_link_await_keyring(struct parent_link *link, int fd);
 
 /* Starts reading `fd`, which the caller still owns and which may be -1. Returns 0 or -errno. */
-int parent_link_open(struct parent_link *link, uv_loop_t *loop, int fd,
-                     const struct parent_link_handlers *handlers);
+[[nodiscard]] int parent_link_open(struct parent_link *link, uv_loop_t *loop, int fd,
+                                   const struct parent_link_handlers *handlers);
 
 /* Asks the parent to read the configuration again. */
 void parent_link_request_reload(struct parent_link *link, uint64_t sequence);

@@ -35,7 +35,7 @@ struct state_link {
 
 /* Starts receiving the events of earlier runs. First set `history`, `path` and the descriptors,
  * which the caller still owns. Returns 0 or -errno. */
-int state_link_open(struct state_link *link, uv_loop_t *loop);
+[[nodiscard]] int state_link_open(struct state_link *link, uv_loop_t *loop);
 /* Sends any unsent requests before closing. */
 void state_link_close(struct state_link *link);
 

@@ -260,7 +260,8 @@ static int set_family_options(int fd, int family)
 typedef int bind_function(int fd, const struct sockaddr *local, socklen_t length);
 
 /* Returns a bound socket, or -errno. */
-static int open_socket(const struct conf_address *address, uint16_t port, bind_function *bind_it)
+[[nodiscard]] static int open_socket(const struct conf_address *address, uint16_t port,
+                                     bind_function *bind_it)
 {
     union endpoint local;
     socklen_t length = endpoint_fill(address, port, &local);

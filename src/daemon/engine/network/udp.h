@@ -138,4 +138,4 @@ struct udp_socket *udp_listener(struct udp *udp, uint8_t family);
 
 /* Returns a new listening socket, or -errno. During the call, other sockets on the port need
  * SO_REUSEADDR. */
-int udp_open_listener(const struct conf *conf, uint8_t family, uint32_t ifindex);
+[[nodiscard]] int udp_open_listener(const struct conf *conf, uint8_t family, uint32_t ifindex);

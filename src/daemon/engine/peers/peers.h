@@ -64,7 +64,7 @@ void peering_step_name(struct engine *engine);
 /* --- sideband.c --- */
 
 /* Opens the link to the conns process on `fd`. Returns 0 or -errno. */
-int parcels_open(struct engine *engine, int fd);
+[[nodiscard]] int parcels_open(struct engine *engine, int fd);
 
 /* Sends a parcel, unless the peer's incarnation is unknown. Implements inventories.send. */
 void parcels_send(void *arg, const struct ipc_preserve_parcel *parcel);

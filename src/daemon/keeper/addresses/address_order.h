@@ -14,7 +14,7 @@ struct order {
 
 /* Dumps the IPv4 addresses and records each interface's widest scope. Returns 0, or -errno if the
  * dump was incomplete; the recorded scopes are then still safe to use. */
-int order_survey(struct keeper *keeper, struct order *ret);
+[[nodiscard]] int order_survey(struct keeper *keeper, struct order *ret);
 /* True if the recorded scopes may be stale. The event loop refreshes them in advance, so that a
  * failover does not wait for a dump. */
 bool order_is_stale(const struct keeper *keeper);

@@ -201,7 +201,7 @@ static void forget_leftovers(void *arg)
 }
 
 /* Returns 0 or -errno. */
-static int remove_all(struct keeper *keeper, bool misplaced_only)
+[[nodiscard]] static int remove_all(struct keeper *keeper, bool misplaced_only)
 {
     size_t removed = 0;
 

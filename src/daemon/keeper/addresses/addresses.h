@@ -30,10 +30,10 @@ struct rtnetlink_item addresses_request(struct keeper *keeper, unsigned vip, uns
 unsigned addresses_fill_batch(struct keeper *keeper, unsigned vip, unsigned next, enum job job,
                               struct address_batch *batch);
 /* Sends the batch and records what the kernel confirmed. Returns 0 or the first error. */
-int addresses_send(struct keeper *keeper, struct address_batch *batch);
+[[nodiscard]] int addresses_send(struct keeper *keeper, struct address_batch *batch);
 
 /* Removes a VIP's routes, virtual MAC and addresses. A failure is retried later. */
-int addresses_remove_vip(struct keeper *keeper, unsigned vip);
+[[nodiscard]] int addresses_remove_vip(struct keeper *keeper, unsigned vip);
 /* Tells the engine that the whole VIP is lost. */
 void addresses_report_loss(struct keeper *keeper, unsigned vip, enum ipc_lost reason);
 
@@ -42,6 +42,6 @@ void addresses_remove_one(struct keeper *keeper, unsigned vip, unsigned index);
 int addresses_remove_all(struct keeper *keeper);
 
 /* Removes what an earlier run left behind, on any interface. */
-int addresses_remove_leftovers(struct keeper *keeper);
+[[nodiscard]] int addresses_remove_leftovers(struct keeper *keeper);
 /* Removes our addresses from interfaces other than their VIP's. A failure is retried later. */
-int addresses_remove_misplaced(struct keeper *keeper);
+[[nodiscard]] int addresses_remove_misplaced(struct keeper *keeper);

@@ -181,7 +181,7 @@ static bool choose_lifetime(struct keeper *keeper, unsigned vip, uint64_t deadli
     return true;
 }
 
-static int add_all_batches(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
+[[nodiscard]] static int add_all_batches(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
 {
     const struct conf_vip *section = &keeper->conf.vips[vip];
     struct address_batch batch;
@@ -212,7 +212,8 @@ static int add_all_batches(struct keeper *keeper, unsigned vip, uint64_t deadlin
     return 0;
 }
 
-static int add_before_deadline(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
+[[nodiscard]] static int add_before_deadline(struct keeper *keeper, unsigned vip,
+                                             uint64_t deadline_ns)
 {
     const struct interface *interface = interfaces_first_down(keeper, vip);
 

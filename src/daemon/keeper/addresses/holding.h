@@ -8,7 +8,7 @@
 struct keeper;
 
 /* Adds all addresses of a VIP, or on failure none. */
-int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns);
+[[nodiscard]] int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns);
 
 /* Renews the next batch of lifetimes. Returns false if the keeper stalled; the caller must then
  * check the deadlines. */

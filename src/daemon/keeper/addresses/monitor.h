@@ -9,10 +9,10 @@ struct monitor {
 };
 
 /* Subscribes to link and address notifications. Returns 0 or -errno. */
-int monitor_open(struct monitor *monitor);
+[[nodiscard]] int monitor_open(struct monitor *monitor);
 void monitor_close(struct monitor *monitor);
 int monitor_fd(const struct monitor *monitor);
 
 /* Visits the pending notifications without blocking. Returns 0, or -ENOBUFS if some were lost and
  * the caller needs a dump. */
-int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg);
+[[nodiscard]] int monitor_read(struct monitor *monitor, netlink_visit *visit, void *arg);

@@ -193,7 +193,7 @@ static int readd_address(struct keeper *keeper, const struct rtnetlink_item *wan
 
 /* Calls readd_address() for an address of a held VIP, with the lifetime that a renewal would set.
  */
-static int readd_held(struct keeper *keeper, const struct lookup_entry *entry)
+[[nodiscard]] static int readd_held(struct keeper *keeper, const struct lookup_entry *entry)
 {
     struct vip *state = &keeper->vips[entry->vip];
     struct rtnetlink_item item = addresses_request(keeper, entry->vip, entry->index);

@@ -30,7 +30,7 @@ struct updates {
 void updates_read(struct keeper *keeper);
 
 /* Resynchronizes links and addresses from a dump. Returns 0 or -errno. */
-int updates_resync(struct keeper *keeper);
+[[nodiscard]] int updates_resync(struct keeper *keeper);
 
 /* Finds or creates the entry for the named interface. Returns nullptr if the table is full. */
 struct interface *updates_watch_interface(struct keeper *keeper, const char *name);

@@ -159,8 +159,8 @@ static bool lacks_local_route(struct keeper *keeper, unsigned vip,
 }
 
 /* Returns 0, or -EAGAIN if the batch must be retried later. */
-static int send_batch(struct keeper *keeper, unsigned vip, struct interface *interface,
-                      unsigned end)
+[[nodiscard]] static int send_batch(struct keeper *keeper, unsigned vip,
+                                    struct interface *interface, unsigned end)
 {
     const char *name = keeper->conf.vips[vip].name;
     struct batch batch;

@@ -20,7 +20,7 @@ struct will {
 };
 
 /* Opens the sockets without binding them. `conf` must outlive `will`. Returns 0 or -errno. */
-int will_open(struct will *will, const struct conf *conf, unsigned self);
+[[nodiscard]] int will_open(struct will *will, const struct conf *conf, unsigned self);
 /* Closes the sockets. Safe on a zeroed struct. */
 void will_close(struct will *will);
 

@@ -52,7 +52,7 @@ static uint32_t lifetime_s(const struct keeper *keeper, unsigned vip)
                                                                    : section->kernel_lease_s;
 }
 
-static int add_route(struct keeper *keeper, unsigned vip, unsigned index, bool renew)
+[[nodiscard]] static int add_route(struct keeper *keeper, unsigned vip, unsigned index, bool renew)
 {
     const struct conf_route *route = &keeper->conf.routes[index];
     const struct rtnetlink_route wanted = {
@@ -121,7 +121,7 @@ void routes_add(struct keeper *keeper, unsigned vip)
 }
 
 /* Returns the number of routes removed, or -errno. */
-static int remove_route(struct keeper *keeper, const struct conf_route *route)
+[[nodiscard]] static int remove_route(struct keeper *keeper, const struct conf_route *route)
 {
     for (int count = 0; count < GATEWAYS_MAX; count++) {
         const int result = rtnetlink_remove_route(&keeper->netlink, route);

@@ -35,8 +35,8 @@ bool switch_port_may_have_peer(const struct keeper *keeper);
 void switch_port_note_start(const struct keeper *keeper, struct interface *interface);
 
 /* Sends frames, and counts the ARP packets among them. Returns like packet_send(). */
-int switch_port_send(const struct keeper *keeper, struct interface *interface, struct frame *frames,
-                     unsigned count);
+[[nodiscard]] int switch_port_send(const struct keeper *keeper, struct interface *interface,
+                                   struct frame *frames, unsigned count);
 
 /* Builds and sends one probe. Errors are ignored, since probes repeat. */
 void switch_port_probe(struct keeper *keeper, struct interface *interface,

@@ -480,7 +480,7 @@ static void remove_if_guarded(void *arg, struct nlmsghdr *message)
 }
 
 /* Removes the addresses before the guard table; otherwise the host would answer ARP for them. */
-static int remove_guard(struct leftovers *found)
+[[nodiscard]] static int remove_guard(struct leftovers *found)
 {
     const int result = rtnetlink_dump_addresses(&found->route, AF_UNSPEC,
                                                 NETLINK_VISITOR(remove_if_guarded, found));

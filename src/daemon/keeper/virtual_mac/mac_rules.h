@@ -64,4 +64,4 @@ void mac_rules_put_bridge(struct transaction *work, const struct mac_plan *plan)
 void mac_rules_put_guard(struct transaction *work, const struct mac_plan *plan);
 
 /* Implements keeper_remove_guards(). Returns 0 or -errno. */
-int mac_rules_remove_guards(void);
+[[nodiscard]] int mac_rules_remove_guards(void);

@@ -115,8 +115,8 @@ static struct lower_links inspect_lower_links(struct keeper *keeper, const struc
     return below;
 }
 
-static int create_table(struct keeper *keeper, const struct mac_plan *plan, uint8_t family,
-                        char *buffer)
+[[nodiscard]] static int create_table(struct keeper *keeper, const struct mac_plan *plan,
+                                      uint8_t family, char *buffer)
 {
     struct transaction work = transaction_begin(buffer, keeper->virtual_macs.vips[plan->vip].table);
 
@@ -130,7 +130,7 @@ static int create_table(struct keeper *keeper, const struct mac_plan *plan, uint
 }
 
 /* Creates the guard table, replacing any left by an earlier run. */
-static int try_guard(struct keeper *keeper, const struct mac_plan *plan, char *buffer)
+[[nodiscard]] static int try_guard(struct keeper *keeper, const struct mac_plan *plan, char *buffer)
 {
     struct netlink *netfilter = &keeper->virtual_macs.netfilter;
     const struct virtual_mac *state = &keeper->virtual_macs.vips[plan->vip];

@@ -33,8 +33,8 @@ void pinger_open(struct pinger *pinger)
     pinger->is_open = true;
 }
 
-static int send_to(const struct keeper *keeper, const struct conf_address *to,
-                   const struct ping *ping)
+[[nodiscard]] static int send_to(const struct keeper *keeper, const struct conf_address *to,
+                                 const struct ping *ping)
 {
     return ping_send(keeper->pinger.fds[to->family == AF_INET ? 0 : 1], to, ping);
 }

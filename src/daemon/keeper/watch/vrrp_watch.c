@@ -27,7 +27,7 @@
 
 /* Opens a socket for priority 0 only, so that regular advertisements do not wake the keeper. IPv4
  * raw sockets include the IP header; IPv6 ones do not. */
-static int open_socket(uint8_t family)
+[[nodiscard]] static int open_socket(uint8_t family)
 {
     struct sock_filter code[] = {
         BPF_STMT(family == AF_INET ? BPF_LDX | BPF_B | BPF_MSH : BPF_LDX | BPF_IMM, 0),

@@ -12,7 +12,7 @@
 bool listen_parse(const char *text, union endpoint *ret);
 
 /* Returns the listening socket, or -errno. */
-int listen_open(const union endpoint *endpoint);
+[[nodiscard]] int listen_open(const union endpoint *endpoint);
 
 /* Writes the socket's address as a URL, such as "http://127.0.0.1:9712/". */
 void listen_describe(int fd, char text[static LISTEN_TEXT_MAX]);

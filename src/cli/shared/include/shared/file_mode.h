@@ -10,4 +10,4 @@ bool file_mode_allows(const struct stat *status, const struct passwd *user, unsi
 
 /* Writes a new file with mode 0600, or none at all. Returns 0 or -errno. An existing file is
  * refused: it may hold the key of a running cluster, or be readable by others. */
-int file_mode_write_private(const char *path, const char *text);
+[[nodiscard]] int file_mode_write_private(const char *path, const char *text);

@@ -27,4 +27,4 @@ int connections_main(const struct connections_setup *setup);
 
 /* Removes the addresses, routes, rules and devices that a stopped daemon left behind to preserve
  * connections. Returns 0 or -errno. */
-int connections_clean_up(void);
+[[nodiscard]] int connections_clean_up(void);

@@ -6,4 +6,4 @@
 #include "conf/conf.h"
 
 /* Returns 0 if the rules for this VIP are accepted, or -errno (-EPERM without CAP_NET_ADMIN). */
-int trial_check_rules(const struct conf *conf, unsigned vip);
+[[nodiscard]] int trial_check_rules(const struct conf *conf, unsigned vip);

@@ -27,9 +27,9 @@ struct keeper_setup {
 int keeper_main(const struct keeper_setup *setup);
 
 /* Removes leftovers of an earlier run, and nothing else. Returns 0, or -errno after logging it. */
-int keeper_clean_up(const struct conf *conf);
+[[nodiscard]] int keeper_clean_up(const struct conf *conf);
 
 /* Removes the nftables guard tables (see mac_rules.h) left by killed keepers, and the addresses
  * listed in them. Needs no configuration and skips a running keeper's tables. Returns 0 or
  * -errno. */
-int keeper_remove_guards(void);
+[[nodiscard]] int keeper_remove_guards(void);

@@ -47,7 +47,7 @@ struct drained {
  * the directory matters only once the node is drained. If the file is unreadable, logs that and
  * returns -1, because the node would otherwise start undrained. */
 int drained_open(struct drained *drain, const struct conf *conf);
-int drained_write(int directory, const char *text, size_t length);
+[[nodiscard]] int drained_write(int directory, const char *text, size_t length);
 
 /* These read and write the epoch, from which the metric of routed VIPs is derived. Failures are
  * only logged: the peers also report the epoch, and losing it slows down just one failover. A
@@ -57,9 +57,10 @@ void epoch_file_write(int directory, const char *path, uint32_t epoch);
 
 /* Reads the node's saved identity. Zeroes `ret` if there is no valid file for this cluster. */
 void identity_file_read(const struct conf *conf, struct conf_identity *ret);
-int identity_file_write(int directory, const char *cluster, const struct conf_identity *identity);
+[[nodiscard]] int identity_file_write(int directory, const char *cluster,
+                                      const struct conf_identity *identity);
 
 /* An unusable file is logged and treated as empty, because discovery finds the nodes again. */
 void members_file_read(const struct conf *conf, struct ipc_saved_members *ret);
-int members_file_write(int directory, const char *cluster,
-                       const struct ipc_saved_members *remembered);
+[[nodiscard]] int members_file_write(int directory, const char *cluster,
+                                     const struct ipc_saved_members *remembered);

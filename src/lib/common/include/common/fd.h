@@ -15,7 +15,7 @@ static inline void fd_close(int *fd)
 }
 
 /* Closes the descriptor after a failed call, and returns that call's -errno. */
-static inline int fd_fail(int fd)
+[[nodiscard]] static inline int fd_fail(int fd)
 {
     const int error = -errno;
 

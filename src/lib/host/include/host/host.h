@@ -20,7 +20,7 @@ struct host {
 };
 
 /* Takes a snapshot, to be freed with host_deinit(). Returns 0, or -errno with `ret` empty. */
-int host_read(struct host *ret);
+[[nodiscard]] int host_read(struct host *ret);
 void host_deinit(struct host *host);
 
 /* Returns a pointer to the link within `host`, or nullptr. */

@@ -26,7 +26,7 @@ struct netlink {
 };
 
 /* Opens the sockets. Returns 0 or -errno; netlink_close() is safe in either case. */
-int netlink_open(struct netlink *netlink, int protocol);
+[[nodiscard]] int netlink_open(struct netlink *netlink, int protocol);
 void netlink_close(struct netlink *netlink);
 
 /*
@@ -53,13 +53,14 @@ struct netlink_visitor {
 
 /* Sends the request, frees it, and visits each reply. Repeats an interrupted dump
  * (NLM_F_DUMP_INTR). Returns 0, -EINTR if every attempt was interrupted, or another -errno. */
-int netlink_query(struct netlink *netlink, struct nl_msg *request, struct netlink_visitor visitor);
+[[nodiscard]] int netlink_query(struct netlink *netlink, struct nl_msg *request,
+                                struct netlink_visitor visitor);
 
 /* Sends a request that returns no data, and frees it. Returns 0 or -errno. */
-int netlink_command(struct netlink *netlink, struct nl_msg *request);
+[[nodiscard]] int netlink_command(struct netlink *netlink, struct nl_msg *request);
 
 /* Visits the notifications pending on a socket. Returns 0, or -ENOBUFS if some were lost. */
-int netlink_read_notifications(int fd, struct netlink_visitor visitor, int reads_max);
+[[nodiscard]] int netlink_read_notifications(int fd, struct netlink_visitor visitor, int reads_max);
 
 /* Requests that go to the kernel in one system call. The caller provides `bytes` and `size`. */
 struct netlink_batch {
@@ -74,7 +75,8 @@ void netlink_batch_begin(struct netlink_batch *batch);
 void netlink_batch_add(struct netlink_batch *batch, struct nl_msg *request);
 /* Runs the requests in order. Returns 0 or the first error. `ret_errors`, unless nullptr, receives
  * 0 or -errno for each request. */
-int netlink_batch_run(struct netlink *netlink, struct netlink_batch *batch, int *ret_errors);
+[[nodiscard]] int netlink_batch_run(struct netlink *netlink, struct netlink_batch *batch,
+                                    int *ret_errors);
 
 /* A message's attributes, indexed by type. Missing ones are nullptr. */
 #define NETLINK_ATTRIBUTES 32

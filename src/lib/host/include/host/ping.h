@@ -34,7 +34,7 @@ void ping_write(const struct ping *ping, uint8_t family, uint8_t ret[static PING
 bool ping_parse(const uint8_t *bytes, size_t length, uint8_t family, struct ping *ret);
 
 /* Opens a non-blocking socket; needs CAP_NET_RAW. Returns the descriptor or -errno. */
-int ping_open(uint8_t family);
+[[nodiscard]] int ping_open(uint8_t family);
 
 /* Sends an echo request. Returns 0 or -errno. */
-int ping_send(int fd, const struct conf_address *to, const struct ping *ping);
+[[nodiscard]] int ping_send(int fd, const struct conf_address *to, const struct ping *ping);

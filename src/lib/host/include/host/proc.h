@@ -6,4 +6,4 @@
 typedef bool proc_visit(void *arg, const char *pid);
 
 /* Visits each process below `path`, normally "/proc", zombies included. Returns 0 or -errno. */
-int proc_walk(const char *path, proc_visit *visit, void *arg);
+[[nodiscard]] int proc_walk(const char *path, proc_visit *visit, void *arg);

@@ -42,24 +42,27 @@ struct nl_msg *rtnetlink_address_request(const struct rtnetlink_item *item);
  * The clock is read just before sending, because a late renewal would recreate an expired address
  * and no netlink flag prevents that.
  */
-int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *items, size_t count,
-                               uint64_t before_ns);
+[[nodiscard]] int rtnetlink_change_addresses(struct netlink *netlink, struct rtnetlink_item *items,
+                                             size_t count, uint64_t before_ns);
 
 /* Visits the addresses of one family, or of both with AF_UNSPEC. */
-int rtnetlink_dump_addresses(struct netlink *netlink, uint8_t family,
-                             struct netlink_visitor visitor);
-int rtnetlink_dump_links(struct netlink *netlink, struct netlink_visitor visitor);
+[[nodiscard]] int rtnetlink_dump_addresses(struct netlink *netlink, uint8_t family,
+                                           struct netlink_visitor visitor);
+[[nodiscard]] int rtnetlink_dump_links(struct netlink *netlink, struct netlink_visitor visitor);
 /* Visits the unicast routes of the main table through one interface (0: through any). */
-int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
-                          struct netlink_visitor visitor);
+[[nodiscard]] int rtnetlink_dump_routes(struct netlink *netlink, uint8_t family, unsigned ifindex,
+                                        struct netlink_visitor visitor);
 
 /* Looks up one link; may be called during a dump. Returns -ENODEV if there is no such link. */
-int rtnetlink_get_link(struct netlink *netlink, unsigned ifindex, struct kernel_link *ret);
-int rtnetlink_get_link_named(struct netlink *netlink, const char *name, struct kernel_link *ret);
+[[nodiscard]] int rtnetlink_get_link(struct netlink *netlink, unsigned ifindex,
+                                     struct kernel_link *ret);
+[[nodiscard]] int rtnetlink_get_link_named(struct netlink *netlink, const char *name,
+                                           struct kernel_link *ret);
 
 /* Looks up a neighbour on one interface (0: on any). Returns -ENOENT if there is no entry. */
-int rtnetlink_get_neighbour(struct netlink *netlink, const struct conf_address *address,
-                            unsigned ifindex, struct kernel_neighbour *ret);
+[[nodiscard]] int rtnetlink_get_neighbour(struct netlink *netlink,
+                                          const struct conf_address *address, unsigned ifindex,
+                                          struct kernel_neighbour *ret);
 
 /* True if the interface forwards IPv6 packets. */
 bool rtnetlink_forwards_ipv6(struct netlink *netlink, unsigned ifindex);
@@ -93,8 +96,8 @@ bool rtnetlink_is_local(struct netlink *netlink, const struct conf_address *addr
 
 /* Adds a lowest-priority route to the network of an IPv4 address. The address is the route's
  * source, so the kernel removes both together. */
-int rtnetlink_add_network(struct netlink *netlink, const struct conf_address *address,
-                          unsigned ifindex);
+[[nodiscard]] int rtnetlink_add_network(struct netlink *netlink, const struct conf_address *address,
+                                        unsigned ifindex);
 
 struct rtnetlink_route {
     const struct conf_route *route;
@@ -103,6 +106,6 @@ struct rtnetlink_route {
     bool renew;       /* IPv6: renew the lifetime; -EEXIST then means success */
 };
 /* Adds a route. Returns -EEXIST if any route has the same network and metric. */
-int rtnetlink_add_route(struct netlink *netlink, const struct rtnetlink_route *route);
+[[nodiscard]] int rtnetlink_add_route(struct netlink *netlink, const struct rtnetlink_route *route);
 /* Removes vipgossip's route with this network and metric. Returns -ESRCH if there is none. */
-int rtnetlink_remove_route(struct netlink *netlink, const struct conf_route *route);
+[[nodiscard]] int rtnetlink_remove_route(struct netlink *netlink, const struct conf_route *route);

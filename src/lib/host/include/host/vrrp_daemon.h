@@ -13,11 +13,11 @@
 
 /* Opens the marker for one VRRP socket of that family. The marker receives nothing. Returns its
  * descriptor, or -errno. */
-int vrrp_daemon_open_marker(uint8_t family);
+[[nodiscard]] int vrrp_daemon_open_marker(uint8_t family);
 
 /* Returns the number of VRRP sockets without a marker. `table` is /proc/net/raw or raw6. */
 unsigned vrrp_daemon_count_sockets(FILE *table, uint8_t family);
 
 /* Returns 1 if a VRRP daemon runs in this network namespace, 0 if none does, or -errno. `root` is
  * "", or a test's directory that contains proc. */
-int vrrp_daemon_is_running(const char *root);
+[[nodiscard]] int vrrp_daemon_is_running(const char *root);

@@ -21,7 +21,7 @@
 #define IPC_ALIVE_FROZEN_CHECKS 8U
 
 /* Returns a new timer, or -errno. */
-int ipc_alive_open(void);
+[[nodiscard]] int ipc_alive_open(void);
 
 /* Resets the timer. The caller must do so again within `next_s` seconds. */
 void ipc_alive_reset(int fd, unsigned next_s);

@@ -45,4 +45,4 @@ uint64_t archive_oldest(uint64_t newest);
 bool archive_read(int file, uint64_t number, struct archive_slot *ret);
 
 /* Writes the slots and syncs the file. Returns 0 or -errno. */
-int archive_write(int file, const struct archive_slot *slots, size_t count);
+[[nodiscard]] int archive_write(int file, const struct archive_slot *slots, size_t count);

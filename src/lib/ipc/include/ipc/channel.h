@@ -61,11 +61,11 @@ bool ipc_is_valid(enum ipc_direction direction, const void *message, size_t leng
 
 /* Sends a message. Returns 0, -EAGAIN if the socket is full, -EPIPE if the peer is gone, or another
  * -errno. */
-int ipc_send(int fd, const void *message);
+[[nodiscard]] int ipc_send(int fd, const void *message);
 
 /* Receives and validates a message. Returns its type, -EAGAIN if there is none, -EPIPE if the peer
  * is gone, -EBADMSG if the message is invalid or exceeds `size`, or another -errno. */
-int ipc_receive(int fd, enum ipc_direction direction, void *ret, size_t size);
+[[nodiscard]] int ipc_receive(int fd, enum ipc_direction direction, void *ret, size_t size);
 
 /* Receives a datagram without validating it. Returns its real length, which may exceed `size`, 0 at
  * end of file, or -errno. */
@@ -83,6 +83,6 @@ struct ipc_attachment {
 };
 
 /* Like ipc_send() and ipc_receive(), with an attachment. */
-int ipc_send_with(int fd, const void *message, struct ipc_attachment attachment);
-int ipc_receive_with(int fd, enum ipc_direction direction, struct iovec ret,
-                     struct ipc_attachment attachment);
+[[nodiscard]] int ipc_send_with(int fd, const void *message, struct ipc_attachment attachment);
+[[nodiscard]] int ipc_receive_with(int fd, enum ipc_direction direction, struct iovec ret,
+                                   struct ipc_attachment attachment);

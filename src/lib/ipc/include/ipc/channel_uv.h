@@ -29,12 +29,12 @@ struct channel {
 
 /* Starts reading. Returns 0 or -errno. The channel must stay allocated until the loop has run after
  * channel_close(). */
-int channel_open(struct channel *channel, uv_loop_t *loop);
+[[nodiscard]] int channel_open(struct channel *channel, uv_loop_t *loop);
 void channel_close(struct channel *channel);
 
 /* Sends like ipc_send(), and queues nothing. If the peer is there but the message was not sent,
  * on_writable is called once the socket has room. */
-int channel_send(struct channel *channel, const void *message);
+[[nodiscard]] int channel_send(struct channel *channel, const void *message);
 
 /* Reads one batch without waiting for the loop. */
 void channel_read(struct channel *channel);

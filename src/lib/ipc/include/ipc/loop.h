@@ -43,14 +43,14 @@ void loop_wake_at(struct loop *loop, uint64_t at_ns);
 void loop_reset_watchdog(struct loop *loop, int alive_fd);
 
 /* Waits, rounding the deadline up to a millisecond. Returns 0 or -errno. */
-int loop_wait(struct loop *loop);
+[[nodiscard]] int loop_wait(struct loop *loop);
 
 /* Returns 0 or -errno, without cleanup: the process exits. */
-int loop_waiter_open(struct loop_waiter *waiter);
+[[nodiscard]] int loop_waiter_open(struct loop_waiter *waiter);
 
 /* Waits until the exact deadline, and needs no new page from the kernel for that. A descriptor that
  * another process shares must not be closed while it is watched. Returns 0 or -errno. */
-int loop_wait_exactly(struct loop *loop, struct loop_waiter *waiter);
+[[nodiscard]] int loop_wait_exactly(struct loop *loop, struct loop_waiter *waiter);
 
 /* Returns the events that the wait reported for `fd`, or 0. */
 int loop_events(const struct loop *loop, int fd);

@@ -47,9 +47,9 @@ struct ipc_setup {
 uint32_t ipc_build_id(void);
 
 /* Writes `setup` to a new sealed memfd. Returns the descriptor (close-on-exec) or -errno. */
-int ipc_setup_write(const struct ipc_setup *setup);
+[[nodiscard]] int ipc_setup_write(const struct ipc_setup *setup);
 /* Reads a setup from a memfd. Returns 0 or -errno; -EBADMSG means that it is from another build. */
-int ipc_setup_read(int fd, struct ipc_setup *ret);
+[[nodiscard]] int ipc_setup_read(int fd, struct ipc_setup *ret);
 
 /* Returns true if the setup is from this build, is consistent, and has terminated names. */
 bool ipc_setup_is_valid(const struct ipc_setup *setup);

@@ -19,13 +19,13 @@ void launch_find(const char *name, char *path, size_t size);
 
 /* Finds and opens a program, so that later starts run the same file even after an upgrade. Returns
  * the descriptor (close-on-exec) or -errno. */
-int launch_open(const char *name, char *path, size_t size);
+[[nodiscard]] int launch_open(const char *name, char *path, size_t size);
 
 /* Returns the reason why this host cannot supervise processes, or nullptr if it can. */
 const char *launch_obstacle(void);
 
 /* Forks. Returns 0 in the child, 1 in the parent after filling in `ret`, or -errno. */
-int launch_fork(struct launch_process *ret);
+[[nodiscard]] int launch_fork(struct launch_process *ret);
 
 /* Closes every descriptor from LAUNCH_FD_FIRST upwards that is not in `fds`. */
 void launch_close_others(const int *fds, size_t count);
@@ -44,7 +44,7 @@ struct launch_program {
 };
 
 /* Executes the program with a minimal environment. Returns only on failure, with -errno. */
-int launch_exec(const struct launch_program *program);
+[[nodiscard]] int launch_exec(const struct launch_program *program);
 
 /* Starts a program from PATH with this process's environment. An entry of -1 in `stdio` inherits
  * that stream. Returns the pid, which the caller must wait for, or -errno. */
@@ -52,7 +52,7 @@ pid_t launch_spawn(const char *const *arguments, const int stdio[static 3]);
 
 /* Runs a program from PATH. Returns 0 if it succeeded, 1 if it failed, or -errno if it did not
  * start. */
-int launch_run(const char *const *arguments);
+[[nodiscard]] int launch_run(const char *const *arguments);
 
 /* The memory that holds the command line and the environment, which ps(1) shows. */
 struct launch_title {

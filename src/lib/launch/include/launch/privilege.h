@@ -30,7 +30,7 @@ const char *privilege_missing(void);
 struct privilege_user privilege_find_user(void);
 
 /* Drops every capability and changes to `user`. */
-int privilege_drop_engine(const struct privilege_user *user);
+[[nodiscard]] int privilege_drop_engine(const struct privilege_user *user);
 
 /* Returns true if the user is in the group, or `if_unknown` if the user has too many to tell. */
 bool privilege_is_member(const struct passwd *user, gid_t group, bool if_unknown);
@@ -48,16 +48,17 @@ size_t privilege_socket_groups(const struct conf *conf, gid_t none,
 
 /* Like privilege_drop_engine(), but joins the groups that may write to the Unix sockets of checks
  * and pools. Note that access to Docker's socket is equivalent to root. */
-int privilege_drop_checker(const struct privilege_user *user, const struct conf *conf);
+[[nodiscard]] int privilege_drop_checker(const struct privilege_user *user,
+                                         const struct conf *conf);
 
 /* Drops the parent's privileges after startup. It keeps only what it needs to reread its files, to
  * open the gateway process's sockets, and to start and kill children that run as another user. */
-int privilege_drop_parent(const struct privilege_user *user);
+[[nodiscard]] int privilege_drop_parent(const struct privilege_user *user);
 
 /* Keeps only CAP_NET_ADMIN and CAP_NET_RAW, and changes to `user`. For the conns process. */
-int privilege_retain_network(const struct privilege_user *user);
+[[nodiscard]] int privilege_retain_network(const struct privilege_user *user);
 
 /* Drops the keeper's privileges. With `holds`, it retains the network capabilities, which a witness
  * does not need. With `may_kill`, it retains CAP_KILL, to kill an engine that runs as another
  * user. */
-int privilege_drop_keeper(bool holds, bool may_kill);
+[[nodiscard]] int privilege_drop_keeper(bool holds, bool may_kill);

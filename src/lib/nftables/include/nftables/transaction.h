@@ -87,18 +87,18 @@ struct nftnl_set_elem *transaction_element(struct nftnl_set *set, const void *ke
 void transaction_add_addresses(struct transaction *work, const struct conf *conf, unsigned vip);
 
 /* Commits the transaction. Returns 0, or the kernel's first error as -errno. */
-int transaction_commit(struct transaction *work, struct netlink *netfilter);
-int transaction_commit_large(struct transaction *work, struct netlink *netfilter);
+[[nodiscard]] int transaction_commit(struct transaction *work, struct netlink *netfilter);
+[[nodiscard]] int transaction_commit_large(struct transaction *work, struct netlink *netfilter);
 /* Lets the kernel check the transaction without applying it. */
-int transaction_try(struct transaction *work, struct netlink *netfilter);
+[[nodiscard]] int transaction_try(struct transaction *work, struct netlink *netfilter);
 /* Deletes a table in a transaction of its own. Returns 0 or -errno. */
-int transaction_drop_table(struct netlink *netfilter, char *buffer, uint8_t family,
-                           const char *table);
+[[nodiscard]] int transaction_drop_table(struct netlink *netfilter, char *buffer, uint8_t family,
+                                         const char *table);
 
 /* Builds an NFT_MSG_* query for an NFPROTO_* family, to be sent with netlink_query(). */
 struct nl_msg *transaction_query(uint8_t family, int type, int flags);
 /* Looks up a netdev table without taking the nftables lock. Returns 0 or -errno. */
-int transaction_find_table(struct netlink *netfilter, const char *table);
+[[nodiscard]] int transaction_find_table(struct netlink *netfilter, const char *table);
 /* Looks up an address in the sets of transaction_add_addresses(). Returns 0 or -errno. */
-int transaction_find_address(struct netlink *netfilter, const char *table,
-                             const struct conf_address *address);
+[[nodiscard]] int transaction_find_address(struct netlink *netfilter, const char *table,
+                                           const struct conf_address *address);

@@ -46,7 +46,7 @@ void sandbox_forbid_dumps(void);
 
 /* Excludes a secret from core dumps and swap. Returns 0, or -errno if it may still be swapped out.
  * The caller must wipe it. */
-int sandbox_lock_secret(void *bytes, size_t length);
+[[nodiscard]] int sandbox_lock_secret(void *bytes, size_t length);
 
 /* Maps zeroed memory that is excluded from core dumps and wiped on fork. Returns nullptr on
  * failure. */
@@ -56,7 +56,7 @@ void sandbox_unmap_private(void *bytes, size_t size);
 
 /* Forbids opening, creating and removing files, except regular files below `directory` (may be
  * nullptr). Requires no_new_privs. Returns 0 or -errno; -ENOSYS or -EOPNOTSUPP without Landlock. */
-int sandbox_forbid_files(const char *directory);
+[[nodiscard]] int sandbox_forbid_files(const char *directory);
 
 /* Calls sandbox_forbid_files() and tolerates failure. Logs a warning that names `process`, unless
  * the kernel simply lacks Landlock. */
@@ -64,7 +64,7 @@ void sandbox_try_forbid_files(const char *directory, const char *process);
 
 /* Makes io_uring fail with ENOSYS. Call it before a library can create a ring, because operations
  * on a ring bypass seccomp. Returns the same values as sandbox_filter_calls(). */
-int sandbox_refuse_io_uring(void);
+[[nodiscard]] int sandbox_refuse_io_uring(void);
 
 /*
  * Restricts the process to the calls in `list` and those that the C library needs; threads cannot
@@ -72,15 +72,15 @@ int sandbox_refuse_io_uring(void);
  * unless `list` has an entry for it. Any other call is logged and ends the process with SIGSYS.
  * Returns 0, -ENOSYS if the build or the kernel lacks seccomp, or another -errno.
  */
-int sandbox_filter_calls(const struct sandbox_list *list);
+[[nodiscard]] int sandbox_filter_calls(const struct sandbox_list *list);
 
 /* Like sandbox_filter_calls(), but other calls fail with EPERM. Meant for a process that loads the
  * host's NSS modules, whose system calls cannot be known in advance. */
-int sandbox_limit_calls(const struct sandbox_list *list);
+[[nodiscard]] int sandbox_limit_calls(const struct sandbox_list *list);
 
 /* Like sandbox_forbid_files(), but allows reading `paths` and everything below them. The list ends
  * with nullptr. Missing paths are skipped. */
-int sandbox_read_only(const char *const *paths);
+[[nodiscard]] int sandbox_read_only(const char *const *paths);
 
 /* Returns the name of a system call, such as "openat", or nullptr. Async-signal-safe. */
 const char *sandbox_call_name(int number);

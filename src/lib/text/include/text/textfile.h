@@ -13,8 +13,8 @@
 
 /* Opens `path` and reads it. Never waits for the writer of a pipe. `flags` is 0, or further flags
  * for open(), such as O_NOFOLLOW. */
-ssize_t textfile_read(const char *path, int flags, char *text, size_t size);
+[[nodiscard]] ssize_t textfile_read(const char *path, int flags, char *text, size_t size);
 
 /* Reads from the descriptor's current position, and leaves it open. Use it to inspect the file
  * first, or to wait for a pipe. A non-blocking pipe yields what has been written so far. */
-ssize_t textfile_read_fd(int fd, char *text, size_t size);
+[[nodiscard]] ssize_t textfile_read_fd(int fd, char *text, size_t size);

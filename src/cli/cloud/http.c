@@ -14,7 +14,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define BODY_MAX   ((size_t)4 * 1024 * 1024)
+constexpr size_t BODY_MAX = 4 * 1024 * 1024;
+
 #define CONNECT_MS 3000L
 #define REQUEST_MS 10000
 

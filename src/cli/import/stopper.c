@@ -18,7 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SCRIPT_BYTES  ((size_t)64 * 1024)
+constexpr size_t SCRIPT_BYTES = 64 * 1024;
+
 #define FUNCTIONS_MAX 32
 #define CALLS_MAX     128 /* scripts and functions read for one check; ends a recursion too */
 

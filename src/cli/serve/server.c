@@ -10,9 +10,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define ACCEPTS_MAX   64 /* per loop iteration */
-#define SWEEP_MS      1000
-#define CLIENT_MEMORY ((size_t)32 * 1024) /* limits the size of the request headers */
+#define ACCEPTS_MAX 64 /* per loop iteration */
+#define SWEEP_MS    1000
+
+constexpr size_t CLIENT_MEMORY = 32 * 1024; /* limits the size of the request headers */
 
 static const char too_many_clients[] = "HTTP/1.1 503 Service Unavailable\r\n"
                                        "Content-Type: text/plain; charset=utf-8\r\n"

@@ -18,8 +18,8 @@ uint8_t election_holder(const struct core *core, uint8_t vip);
 uint8_t election_other_holder(const struct core *core, uint8_t vip);
 bool election_is_vacant(const struct core *core, uint8_t vip, uint64_t excluded);
 /* The tiers of the election; lower is better [SPEC R52]. */
-#define TIER_HEALTHY   ((uint8_t)0)
-#define TIER_UNHEALTHY ((uint8_t)1)
-#define TIER_DRAINED   ((uint8_t)2)
+constexpr uint8_t TIER_HEALTHY = 0;
+constexpr uint8_t TIER_UNHEALTHY = 1;
+constexpr uint8_t TIER_DRAINED = 2;
 uint8_t election_tier(const struct core *core, uint8_t vip, uint8_t node);
 uint64_t election_mix(uint64_t word);

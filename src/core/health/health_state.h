@@ -28,7 +28,7 @@ struct swarm {
     uint32_t split_index[2];        /* the Raft log indexes of the two reports */
     struct mono split_since;        /* since when neither index has changed */
 };
-#define CHECK_NONE ((uint8_t)255)
+constexpr uint8_t CHECK_NONE = 255;
 
 /* Which service a pool address belongs to [SPEC R131]. */
 struct tenancy {

@@ -51,4 +51,4 @@ static inline bool member_has_record(const struct member *member)
     return member->incarnation != 0;
 }
 
-#define ENTRY_NONE ((uint8_t)255)
+constexpr uint8_t ENTRY_NONE = 255;

@@ -256,10 +256,11 @@ int identity_file_write(int directory, const char *cluster, const struct conf_id
     return file_replace(directory, CONF_IDENTITY_FILE, text, (size_t)length);
 }
 
-#define MEMBERS_FILE     "members"
-#define LINE_MAX_BYTES   (CONF_NAME_MAX + 32 + CONF_PATHS_MAX * CONF_ADDRESS_TEXT)
-#define FORGOTTEN_MAX    (TOMBSTONES_MAX * sizeof("!ffffffff 4294967295"))
-#define MEMBERS_TEXT_MAX ((size_t)NODES_MAX * LINE_MAX_BYTES + FORGOTTEN_MAX)
+#define MEMBERS_FILE   "members"
+#define LINE_MAX_BYTES (CONF_NAME_MAX + 32 + CONF_PATHS_MAX * CONF_ADDRESS_TEXT)
+#define FORGOTTEN_MAX  (TOMBSTONES_MAX * sizeof("!ffffffff 4294967295"))
+
+constexpr size_t MEMBERS_TEXT_MAX = NODES_MAX * LINE_MAX_BYTES + FORGOTTEN_MAX;
 
 static bool parse_number(const char *word, unsigned base, uint64_t max, uint64_t *ret)
 {

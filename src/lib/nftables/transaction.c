@@ -15,7 +15,7 @@
 #define TABLE_F_PERSIST 4U /* since Linux 6.9 */
 
 /* Space to reserve per message: libnftnl checks no bounds, but attribute lengths are 16 bits. */
-#define MESSAGE_BYTES_MAX ((size_t)64 * 1024)
+constexpr size_t MESSAGE_BYTES_MAX = 64 * 1024;
 
 static void finish_message(struct transaction *work)
 {

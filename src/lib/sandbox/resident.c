@@ -13,7 +13,7 @@
 #include "log/log.h"
 
 /* About twice the deepest chain of calls in the keeper, which needs more than the engine. */
-#define STACK_BYTES ((size_t)256 * 1024)
+constexpr size_t STACK_BYTES = 256 * 1024;
 
 static size_t page_size(void)
 {

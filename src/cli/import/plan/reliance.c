@@ -26,11 +26,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define SCRIPTS_MAX      16
-#define SCRIPT_BYTES_MAX ((size_t)256 * 1024)
-#define VARIABLES_MAX    16
-#define WORD_BYTES       256
-#define SLEEP_MAX_MS     3600000
+#define SCRIPTS_MAX   16
+#define VARIABLES_MAX 16
+#define WORD_BYTES    256
+#define SLEEP_MAX_MS  3600000
+
+constexpr size_t SCRIPT_BYTES_MAX = 256 * 1024;
 
 /* Words that may precede a program name or an assignment. */
 #define SHELL_PREFIXES \

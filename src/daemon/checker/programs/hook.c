@@ -22,7 +22,8 @@
 #define LINGERING_POLL_MS 1000
 #define VARIABLES_MAX     15
 #define VARIABLE_TEXT     1152
-#define ADDRESS_TEXT      ((size_t)CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32)
+
+constexpr size_t ADDRESS_TEXT = CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT + 32;
 
 struct environment {
     char texts[VARIABLES_MAX][VARIABLE_TEXT];

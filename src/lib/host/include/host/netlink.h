@@ -14,7 +14,7 @@
 
 /* Maximum batch size. Stays below the default socket buffer limit, which containers cannot
  * raise. */
-#define NETLINK_SEND_BYTES ((size_t)192 * 1024)
+constexpr size_t NETLINK_SEND_BYTES = 192 * 1024;
 
 struct netlink {
     struct nl_sock *requests;

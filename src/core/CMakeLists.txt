@@ -19,7 +19,7 @@ vg_library(core
           base/names.c base/outbox.c base/random.c base/timing.c
   LINK vg_common)
 
-# The core may include only the compiler's own headers (stdint, stddef).
+# The core may include only the compiler's own headers (stdint, stddef, stdckdint).
 include(${PROJECT_SOURCE_DIR}/scripts/cmake/compiler.cmake)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
   vg_compiler_output(COMPILER_INCLUDE -print-file-name=include)

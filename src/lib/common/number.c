@@ -2,6 +2,7 @@
 #include "common/number.h"
 
 #include <limits.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 /* Returns UINT_MAX if the character is not a digit in any base up to 16. */
@@ -22,7 +23,8 @@ size_t number_scan(const char *text, unsigned base, uint64_t *ret)
     size_t length = 0;
 
     for (unsigned digit; (digit = digit_value(text[length])) < base; length++)
-        number = number > (UINT64_MAX - digit) / base ? UINT64_MAX : number * base + digit;
+        if (ckd_mul(&number, number, base) || ckd_add(&number, number, digit))
+            number = UINT64_MAX;
     *ret = number;
     return length;
 }

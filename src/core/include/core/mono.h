@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include <stdckdint.h>
 #include <stdint.h>
 
 #include "common/span.h"
@@ -19,7 +20,7 @@ struct mono {
 /* Adds a duration, saturating at MONO_NEVER. */
 static inline struct mono mono_add(struct mono at, uint64_t span_ns)
 {
-    return (struct mono){span_ns > UINT64_MAX - at.ns ? UINT64_MAX : at.ns + span_ns};
+    return ckd_add(&at.ns, at.ns, span_ns) ? MONO_NEVER : at;
 }
 
 /* Subtracts a duration, saturating at 0. */

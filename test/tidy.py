@@ -23,6 +23,10 @@ GLOBAL_FUNCTION = re.compile(r"^(?!static)\w[^;={}(\n]*\b(\w+)\([^;{}]*\)\n\{$",
 TEST_MODULE = re.compile(r"test_\w+|\w+_test|conftest")
 # Linked in place of the other files of its folder.
 STUBS = pathlib.Path("src/lib/sandbox/none.c")
+# The sources of the problems and remedies that the status page shows.
+MARKED = ("src/cli/status/*/**/*.[ch]", "src/cli/serve/upstream.c")
+C_TEXT = re.compile(r"""/\*.*?\*/|//[^\n]*|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.DOTALL)
+QUOTE = re.compile(r"`|(?<!\w)'(?!s\b)")
 SKIPPED = {".git", "__pycache__", ".pytest_cache", ".hypothesis", "corpus"}
 SUFFIXES = {".c", ".h", ".py", ".sh", ".cmake", ".pml", ".lua"}
 
@@ -151,6 +155,17 @@ def duplicate_functions(root):
                 yield f"{name}:{number}: {function}() is defined in {homes[function]} too"
 
 
+def unmarked_quotes(root):
+    """The status page would show such a command without its Copy button."""
+    for path in sorted(path for pattern in MARKED for path in root.glob(pattern)):
+        text = path.read_text(encoding="utf-8")
+        for match in C_TEXT.finditer(text):
+            if match.group().startswith('"') and QUOTE.search(match.group()):
+                number = text.count("\n", 0, match.start()) + 1
+                yield (f"{path.relative_to(root)}:{number}: write COMMAND(\"...\") for '...', and "
+                       'SETTING("...") for `...` (shared/marks.h)')
+
+
 def main():
     root = pathlib.Path(sys.argv[1]).resolve()
     count = 0
@@ -164,7 +179,8 @@ def main():
         length = len(path.read_text(encoding="utf-8").splitlines())
         if FILE_LINES_SOFT < length <= FILE_LINES_MAX:
             print(f"{name}: note: {length} lines; better at most {FILE_LINES_SOFT}")
-    for rule in (import_cycles, imports_of_tests, misplaced_tests, duplicate_functions):
+    for rule in (import_cycles, imports_of_tests, misplaced_tests, duplicate_functions,
+                 unmarked_quotes):
         for breach in rule(root):
             print(breach)
             count += 1

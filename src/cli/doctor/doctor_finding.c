@@ -3,6 +3,7 @@
 #include "doctor.h"
 
 #include "host/installed.h"
+#include "shared/marks.h"
 #include "text/buffer.h"
 #include "text/utf8.h"
 
@@ -48,6 +49,7 @@ void doctor_say(struct doctor_line *line, enum doctor_result result, const char 
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
+    marks_strip(text);
     utf8_clean(text);
     if (!is_fine && result > line->result) {
         line->detail[0] = '\0';
@@ -69,6 +71,7 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof(text), format, arguments);
     va_end(arguments);
+    marks_strip(text);
     utf8_clean(text);
 
     struct doctor_span *span = &line->findings[line->finding_count - 1].remedy;

@@ -6,6 +6,8 @@
 #include "server.h"
 
 #include "common/array.h"
+#include "shared/marks.h"
+#include "status/problems.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -164,6 +166,7 @@ static enum MHD_Result refuse_for(struct http_client *client, const struct upstr
 
     if (asprintf(&text, "%s\n  Fix: %s\n", why->problem, why->remedy) < 0)
         return MHD_NO;
+    marks_strip(text);
     return send_text(client, MHD_HTTP_SERVICE_UNAVAILABLE, TEXT_TYPE, text);
 }
 
@@ -201,10 +204,11 @@ static enum MHD_Result answer_status(struct http_client *client)
     if (state == UPSTREAM_READY)
         return send_text(client, MHD_HTTP_OK, JSON_TYPE,
                          json_dumps(upstream->facts, JSON_INDENT(2) | JSON_PRESERVE_ORDER));
-    json_t *unknown =
-        json_pack("{s:s,s:[s],s:[s],s:[s],s:[s]}", "status", "unknown", "problems",
-                  upstream->error.problem, "problem_codes", "no_daemon", "problem_levels",
-                  "unknown", "problem_remedies", upstream->error.remedy);
+    const struct upstream_failure *why = &upstream->error;
+    json_t *unknown = json_pack(
+        "{s:s,s:[s],s:[s],s:[s],s:[o],s:[o]}", "status", "unknown", "problems", why->problem,
+        "problem_codes", "no_daemon", "problem_levels", "unknown", "problem_remedies",
+        marks_to_string(why->remedy), "problem_parts", problems_split(why->problem, why->remedy));
     char *text = json_dumps(unknown, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
     json_decref(unknown);
     return send_text(client, MHD_HTTP_SERVICE_UNAVAILABLE, JSON_TYPE, text);

@@ -3,8 +3,10 @@
 
 #include "ipc/control.h"
 #include "shared/client.h"
+#include "shared/marks.h"
 #include "status/problems.h"
 #include "text/buffer.h"
+#include "text/utf8.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -16,9 +18,11 @@
 
 /* Advice for the user. Only the daemon knows whether it runs in a container, so each text covers
  * both cases. */
-#define ADVICE_START    "run 'systemctl start vipgossipd' or start the vipgossip container"
-#define ADVICE_RESTART  "run 'systemctl restart vipgossipd' or restart the vipgossip container"
-#define ADVICE_READ_LOG "read 'journalctl -u vipgossipd' or the container's log"
+#define ADVICE_START \
+    "run " COMMAND("systemctl start vipgossipd") " or start the vipgossip container"
+#define ADVICE_RESTART \
+    "run " COMMAND("systemctl restart vipgossipd") " or restart the vipgossip container"
+#define ADVICE_READ_LOG "read " COMMAND("journalctl -u vipgossipd") " or the container's log"
 
 /* A request and its replies. It frees itself once `poll` is closed. */
 struct exchange {
@@ -73,7 +77,8 @@ static void describe_connect_error(struct upstream_failure *ret, const char *soc
 {
     if (error == EACCES || error == EPERM)
         describe(ret, "no access to the control socket",
-                 "run 'vipgossip serve' as a member of the socket's group, usually vipgossip");
+                 "run " COMMAND("vipgossip serve")
+                 " as a member of the socket's group, usually vipgossip");
     else if (error == EAGAIN)
         describe(ret, "vipgossipd is not responding: it hangs, is frozen or has too many clients",
                  ADVICE_RESTART);
@@ -83,6 +88,7 @@ static void describe_connect_error(struct upstream_failure *ret, const char *soc
         describe(ret, "cannot connect to vipgossipd", ADVICE_START);
     (void)buffer_append(ret->problem, sizeof(ret->problem), ": %s (%s)", uv_strerror(-error),
                         socket);
+    utf8_clean(ret->problem);
 }
 
 /* Sends a request for the callbacks in `plan`. Returns nullptr and `why` if that fails. */

@@ -15,7 +15,7 @@
 /* Why a connection to the daemon ended, as shown to the user. */
 struct upstream_failure {
     char problem[512];
-    const char *remedy; /* a string literal */
+    const char *remedy; /* a string literal, with marks */
 };
 
 /* The buffer holds all events that the daemon may replay, or the oldest would look new. */

@@ -3,6 +3,7 @@
 
 #include "common/array.h"
 #include "common/number.h"
+#include "shared/marks.h"
 #include "text/utf8.h"
 
 #include <assert.h>
@@ -220,6 +221,7 @@ void wrap_print(FILE *out, const char *format, ...)
     va_end(arguments);
     if (length < 0)
         return;
+    marks_strip(text);
     utf8_clean(text);
     wrap_continue(out, 0, text);
     free(text);

@@ -5,6 +5,7 @@
 #include "common/span.h"
 #include "ipc/control.h"
 #include "text/buffer.h"
+#include "text/utf8.h"
 
 #include <stdarg.h>
 #include <string.h>
@@ -41,8 +42,10 @@ static bool needs_option(const struct snapshot *facts, const char *path, const c
 static struct advice_text format_option(const char *option, const char *path)
 {
     const char *quote = strchr(path, ' ') != nullptr ? "\"" : "";
+    struct advice_text ret = advice_format(" %s %s%s%s", option, quote, path, quote);
 
-    return advice_format(" %s %s%s%s", option, quote, path, quote);
+    utf8_clean(ret.text);
+    return ret;
 }
 
 /* The file names the socket, so no command needs both. */
@@ -80,7 +83,7 @@ struct advice_text advice_quote(const struct snapshot *facts, struct advice_comm
         line = advice_format("%s %s", line.text, command.arguments);
     if (command.after != nullptr)
         line = advice_format("%s && %s", command.after, line.text);
-    return advice_format("'%s%s'", line.text, choose_option(facts, command, node).text);
+    return advice_format(COMMAND("%s%s"), line.text, choose_option(facts, command, node).text);
 }
 
 struct advice_text advice_run(const struct snapshot *facts, struct advice_command command,
@@ -110,7 +113,8 @@ struct advice_text advice_undrain(const struct snapshot *facts, const struct sna
                                   const char *vip)
 {
     if (node->availability == SWARM_IS_DRAIN)
-        return advice_format("run 'docker node update --availability active %s'", node->name);
+        return advice_format("run " COMMAND("docker node update --availability active %s"),
+                             node->name);
     if (node->drained == TRUTH_YES || !snapshot_has(&node->drained_vips, vip))
         return advice_run(facts, RUN_TOOL("undrain"), node->name);
     return advice_run(facts, RUN_TOOL(advice_format("undrain --vip %s", vip).text), node->name);
@@ -170,7 +174,11 @@ struct advice_text advice_migrate(const struct snapshot *facts)
 
 struct advice_text advice_delete_address(const struct conf_address *address, const char *interface)
 {
-    return advice_format("ip addr del %s dev %s", CONF_NETWORK_STRING(address), interface);
+    struct advice_text ret =
+        advice_format("ip addr del %s dev %s", CONF_NETWORK_STRING(address), interface);
+
+    utf8_clean(ret.text);
+    return ret;
 }
 
 /* Advises one step, in the wording that fits the deployment. */
@@ -185,25 +193,29 @@ static struct advice_text advise_on_node(const struct snapshot *facts, const cha
 
 struct advice_text advice_restart(const struct snapshot *facts, const char *node)
 {
-    return advise_on_node(facts, node, "run 'systemctl restart vipgossipd'", "restart vipgossipd",
-                          "restart the vipgossip container");
+    return advise_on_node(facts, node,
+                          "run " COMMAND("systemctl restart vipgossipd"),
+                          "restart vipgossipd", "restart the vipgossip container");
 }
 
 struct advice_text advice_start(const struct snapshot *facts, const char *node)
 {
-    return advise_on_node(facts, node, "run 'systemctl start vipgossipd'", "start vipgossipd",
-                          "start the vipgossip container");
+    return advise_on_node(facts, node,
+                          "run " COMMAND("systemctl start vipgossipd"),
+                          "start vipgossipd", "start the vipgossip container");
 }
 
 struct advice_text advice_disable(const struct snapshot *facts, const char *node)
 {
-    return advise_on_node(facts, node, "run 'systemctl disable --now vipgossipd'",
+    return advise_on_node(facts, node,
+                          "run " COMMAND("systemctl disable --now vipgossipd"),
                           "stop and disable vipgossipd", "remove the vipgossip container");
 }
 
 struct advice_text advice_log(const struct snapshot *facts, const char *node)
 {
-    return advise_on_node(facts, node, "read 'journalctl -u vipgossipd'",
+    return advise_on_node(facts, node,
+                          "read " COMMAND("journalctl -u vipgossipd"),
                           "read the log of vipgossipd",
                           "read the container's log (docker logs, or docker service logs)");
 }
@@ -225,10 +237,13 @@ struct advice_text advice_unit_log(const char *error, const char *node)
         const int length = (int)(end - start) - (end[-1] == ':' ? 1 : 0);
         const struct advice_text unit = advice_format("%.*s", length, start);
 
-        return advice_format("read 'journalctl -u %s' on %s", advice_quote_unit(unit.text).text,
-                             node);
+        return advice_format("read " COMMAND("journalctl -u %s")
+                             " on %s",
+                             advice_quote_unit(unit.text).text, node);
     }
-    return advice_format("read 'journalctl -u UNIT' on %s for each unit of the VIP", node);
+    return advice_format("read " COMMAND("journalctl -u UNIT")
+                         " on %s for each unit of the VIP",
+                         node);
 }
 
 struct advice_text advice_apply(const struct snapshot *facts, const char *node)
@@ -286,9 +301,10 @@ int advice_interval_s(const struct snapshot *facts, int64_t rtt_us)
 struct advice_text advice_apply_interval(const struct snapshot *facts)
 {
     if (advice_find_quorum(facts) != nullptr)
-        return advice_format("remove any `lease` shorter than three intervals; then check "
-                             "with %s, stop all daemons, and start them",
-                             advice_quote(facts, RUN_DAEMON("-t"), ADVICE_HERE).text);
+        return advice_format(
+            "remove any " SETTING("lease")
+            " shorter than three intervals; then check with %s, stop all daemons, and start them",
+            advice_quote(facts, RUN_DAEMON("-t"), ADVICE_HERE).text);
     return advice_apply(facts, ADVICE_EACH);
 }
 
@@ -304,16 +320,18 @@ struct advice_text advice_for_stalls(const struct snapshot *facts)
             quorum != nullptr ? "VIPGOSSIP_INTERVAL, for which all daemons must be stopped at once"
                               : "VIPGOSSIP_PAUSE_TOLERANCE");
     if (quorum != nullptr && quorum->votes.default_lease_ms > 0)
-        return advice_format(
-            "consider `realtime = true`, or `lease = \"%dms\"` in %s %s on every node, "
-            "which needs only a reload",
-            (int)quorum->votes.default_lease_ms, quorum->pool != nullptr ? "pool" : "VIP",
-            snapshot_text_or(quorum->pool, quorum->name));
+        return advice_format("consider " SETTING("realtime = true")
+                             ", or " SETTING("lease = \"%dms\"")
+                             " in %s %s on every node, which needs only a reload",
+                             (int)quorum->votes.default_lease_ms,
+                             quorum->pool != nullptr ? "pool" : "VIP",
+                             snapshot_text_or(quorum->pool, quorum->name));
     if (quorum != nullptr)
-        return (struct advice_text){
-            "consider `realtime = true`, or a longer `lease`, for which all "
-            "daemons must be stopped at once"};
-    return (struct advice_text){"consider `realtime = true` or a longer `pause_tolerance`"};
+        return (struct advice_text){"consider " SETTING("realtime = true")
+                                    ", or a longer " SETTING("lease")
+                                    ", for which all daemons must be stopped at once"};
+    return (struct advice_text){"consider " SETTING("realtime = true")
+                                " or a longer " SETTING("pause_tolerance")};
 }
 
 static struct advice_text advise_making_room(const struct snapshot *facts, const char *node)

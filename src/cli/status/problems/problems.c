@@ -100,13 +100,18 @@ static bool judge_waiting(const struct view *view)
                             advice_configuration(view->facts),
                             advice_restart(view->facts, ADVICE_HERE).text);
         else if (node != nullptr)
-            problems_remedy(view, "give this host that address ('ip address'), or stop the process "
-                                  "that uses the port ('ss -ulpn')");
+            problems_remedy(view, "give this host that address (" COMMAND("ip address")
+                                  "), or stop the process that uses the "
+                                  "port (" COMMAND("ss -ulpn")
+                                  ")");
         else
-            problems_remedy(
-                view, "give this host such an address ('ip address'), or correct %s in %s and %s",
-                view->facts->open ? "the VIP's address or `join`" : "the node's address",
-                advice_configuration(view->facts), advice_restart(view->facts, ADVICE_HERE).text);
+            problems_remedy(view,
+                            "give this host such an address (" COMMAND("ip address")
+                            "), or correct %s in %s and %s",
+                            view->facts->open ? "the VIP's address or " SETTING("join")
+                                              : "the node's address",
+                            advice_configuration(view->facts),
+                            advice_restart(view->facts, ADVICE_HERE).text);
     }
     judge_reload(view, &view->facts->reload);
     problems_find_weakness(view);
@@ -135,7 +140,8 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
     if (check->running == TRUTH_NO)
         problems_remedy(view, "%s", advice_clear_failure(view->facts, check, view->self).text);
     else if (is_recovering)
-        problems_remedy(view, "wait until it has passed `rise` times in a row");
+        problems_remedy(view, "wait until it has passed " SETTING("rise")
+                              " times in a row");
     else if (problems_remedy_for_ping(view, check) != nullptr)
         problems_remedy(view, "%s", problems_remedy_for_ping(view, check));
     else if (check->weight != 0)
@@ -156,7 +162,9 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
         problems_add(view, PROBLEM(status, "check_no_result"),
                      "check %s counts as failed on %s, because vipgossip-checker does not respond",
                      check->name, view->self);
-        problems_remedy(view, "check this host's memory and disk ('vmstat 1'), and %s",
+        problems_remedy(view,
+                        "check this host's memory and disk (" COMMAND("vmstat 1")
+                        "), and %s",
                         advice_log(view->facts, view->self).text);
         return;
     }
@@ -196,13 +204,16 @@ static void report_notify_fault(const struct view *view, const struct snapshot_n
         problems_remedy(view, "fix the cause, then %s to repeat the call", restart.text);
         problems_refer(view, "; ", view->self, " to see the fix");
     } else if (view->facts->container || view->facts->lacks_units) {
-        problems_remedy(view, "make the script work without privileges, because `user` %s; then %s",
+        problems_remedy(view,
+                        "make the script work without privileges, because " SETTING("user")
+                        " %s; then %s",
                         view->facts->container ? "has no effect in a container"
                                                : "needs vipgossip's systemd units",
                         restart.text);
     } else {
-        problems_remedy(view, "run '" SCRIPT_ENABLE "' on %s, then %s to repeat the call",
-                        view->self, restart.text);
+        problems_remedy(view, "run %s on %s, then %s to repeat the call",
+                        COMMAND(SCRIPT_ENABLE), view->self,
+                        restart.text);
     }
 }
 
@@ -231,9 +242,8 @@ static void judge_swarm(const struct view *view, const struct snapshot_list *spl
         problems_add(view, WARNING("swarm_split"),
                      "%s and %s are managers of different Docker Swarms, so a drain may be missed",
                      one, other);
-        problems_remedy(
-            view,
-            "compare 'docker node ls' on both, and give each swarm its own vipgossip cluster");
+        problems_remedy(view, "compare " COMMAND("docker node ls")
+                              " on both, and give each swarm its own vipgossip cluster");
     }
 }
 
@@ -277,10 +287,8 @@ static void merge_equal(json_t *list)
             }
         }
         if (others.count > 0)
-            (void)json_object_set_new(first, "text",
-                                      json_sprintf("%s (also VIP %s)",
-                                                   json_field_text(first, "text"),
-                                                   problems_join_names(&others).text));
+            problems_reword(first, "%s (also VIP %s)", problems_marked(first, "text"),
+                            problems_join_names(&others).text);
         json_decref(merged);
     }
 }
@@ -346,6 +354,26 @@ static json_t *collect_values(const struct problems *problems, const char *key)
     return ret;
 }
 
+json_t *problems_split(const char *text, const char *remedy)
+{
+    return json_pack("{s:o, s:o}", "problem", marks_to_parts(text), "remedy",
+                     marks_to_parts(remedy));
+}
+
+static json_t *collect_parts(const struct problems *problems)
+{
+    json_t *ret = collect_values(problems, "marked");
+
+    for (size_t i = 0; i < json_array_size(ret); i++) {
+        const json_t *marked = json_array_get(ret, i);
+
+        (void)json_array_set_new(ret, i,
+                                 problems_split(json_field_text_or(marked, "text", ""),
+                                                json_field_text_or(marked, "remedy", "")));
+    }
+    return ret;
+}
+
 void problems_write(const struct problems *problems, json_t *facts)
 {
     json_t *rest = json_copy(facts);
@@ -358,6 +386,7 @@ void problems_write(const struct problems *problems, json_t *facts)
     (void)json_object_set_new(facts, "problem_levels", collect_values(problems, "level"));
     (void)json_object_set_new(facts, "problem_remedies", collect_values(problems, "remedy"));
     (void)json_object_set_new(facts, "problem_folded", collect_values(problems, "folded"));
+    (void)json_object_set_new(facts, "problem_parts", collect_parts(problems));
     (void)json_object_update_missing(facts, rest);
     json_decref(rest);
 }

@@ -158,7 +158,8 @@ bool problems_find_conflict(const struct view *view, const struct snapshot_vip *
     "the migration is not finished: VIP %s is still on a host that has not joined (%s)"
 
 #define ADVICE_OWN_ADDRESS "if %s needs that address for itself, give the VIP an unused address"
-#define ADVICE_LEFTOVER    ADVICE_IF_NEEDED ", if keepalived has already stopped, run '%s' on %s"
+#define ADVICE_LEFTOVER \
+    ADVICE_IF_NEEDED ", if keepalived has already stopped, run " COMMAND("%s") " on %s"
 
 bool problems_find_migration(const struct view *view, const struct snapshot_vip *vip)
 {
@@ -305,7 +306,9 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
     if (node != nullptr && (has_moved || is_known) && !problems_hears_no_peer(view->facts)) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text.text, node,
                      is_here ? "stalling" : "falling silent");
-        problems_remedy(view, "%s%s, then check its load ('uptime')%s, and %s",
+        problems_remedy(view,
+                        "%s%s, then check its load (" COMMAND("uptime")
+                        ")%s, and %s",
                         pauses_advise_locking(view->facts, node).text,
                         advice_run(view->facts, RUN_TOOL("drain"), node).text,
                         is_here ? "" : " and network", pauses_advise(view->facts, vip).text);
@@ -334,9 +337,10 @@ static void judge_addresses(const struct view *view, const struct snapshot_vip *
                      vip->name, problems_join_names(others).text);
     /* Only the operator knows which hosts belong to which cluster. */
     problems_remedy(view,
-                    "compare the VIP's addresses on all nodes; if they are being changed, finish "
-                    "that; on hosts that belong to another cluster, set another `cluster` in %s "
-                    "and %s",
+                    "compare the VIP's addresses on all nodes; if they are being changed, "
+                    "finish that; on hosts that belong to another cluster, set "
+                    "another " SETTING("cluster")
+                    " in %s and %s",
                     advice_configuration(view->facts),
                     advice_restart(view->facts, ADVICE_EACH).text);
 }

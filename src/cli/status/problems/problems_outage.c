@@ -10,7 +10,8 @@
 
 #include <string.h>
 
-#define ADVICE_NO_PING "a check has no privilege for ping. Use a `gateway` check instead"
+#define ADVICE_NO_PING \
+    "a check has no privilege for ping. Use a " SETTING("gateway") " check instead"
 
 const char *problems_remedy_for_ping(const struct view *view, const struct snapshot_check *check)
 {
@@ -19,7 +20,8 @@ const char *problems_remedy_for_ping(const struct view *view, const struct snaps
         return nullptr;
     if (view->facts->lacks_units)
         return ADVICE_NO_PING;
-    return ADVICE_NO_PING "; or, under systemd, set the check's `user` and run '" SCRIPT_ENABLE "'";
+    return ADVICE_NO_PING "; or, under systemd, set the check's " SETTING("user")
+                          " and run " COMMAND(SCRIPT_ENABLE);
 }
 
 const struct snapshot_delay *problems_find_booted(const struct snapshot_vip *vip)

@@ -10,7 +10,7 @@
 
 static const char *join_key(const struct view *view)
 {
-    return view->facts->environment ? "VIPGOSSIP_JOIN" : "`join`";
+    return view->facts->environment ? "VIPGOSSIP_JOIN" : SETTING("join");
 }
 
 static bool find_unanswered_join(const struct view *view)
@@ -95,12 +95,11 @@ static void remedy_shortage(const struct view *view, const struct snapshot_vip *
                         advice_start(facts, stopped.items[0]).text,
                         advice_run(facts, RUN_DOCTOR, stopped.items[0]).text);
     else if (vip == nullptr)
-        problems_remedy(
-            view,
-            "start vipgossip on another host; if it runs there, compare the key and the "
-            "cluster name, allow UDP port %d, and set `join` where broadcasts do not "
-            "pass; %s",
-            (int)facts->port, otherwise);
+        problems_remedy(view,
+                        "start vipgossip on another host; if it runs there, compare the key and "
+                        "the cluster name, allow UDP port %d, and set " SETTING("join")
+                        " where broadcasts do not pass; %s",
+                        (int)facts->port, otherwise);
     else
         problems_remedy(view, "%s to see why they cannot take the VIP, or add a node; %s",
                         advice_run(facts, RUN_STATUS, "the other nodes").text, otherwise);
@@ -156,16 +155,17 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
                  snapshot_text_or(vip->verdict_reason, "no node could take it over"));
     if (problems_has_cause(vip, "no_quorum") && view->facts->nodes_count == 2)
         problems_remedy(view,
-                        "add a witness, a third node with `witness = true`, because one of two "
-                        "voters is no majority; %s",
+                        "add a witness, a third node with " SETTING("witness = true")
+                        ", because one of two voters is no majority; %s",
                         otherwise.text);
     else if (drained != nullptr)
         problems_remedy(view, "after the maintenance, %s",
                         advice_undrain(view->facts, drained, vip->name).text);
     else if (lacks_task)
         problems_remedy(view,
-                        "wait until another task of the global service is healthy; run 'docker "
-                        "service ls' on a manager to see how many run; %s",
+                        "wait until another task of the global service is healthy; "
+                        "run " COMMAND("docker service ls")
+                        " on a manager to see how many run; %s",
                         otherwise.text);
     else
         remedy_shortage(view, vip, otherwise.text);
@@ -203,8 +203,8 @@ static void find_missing_in_swarm(const struct view *view)
                  "vipgossip does not run on swarm node%s %s, or is not heard from there",
                  names.count == 1 ? "" : "s", problems_join_names(&names).text);
     problems_remedy(view,
-                    "run 'docker stack ps --no-trunc vipgossip' on %s to see why; every node needs "
-                    "the image, and UDP port %d open%s",
+                    "run " COMMAND("docker stack ps --no-trunc vipgossip")
+                    " on %s to see why; every node needs the image, and UDP port %d open%s",
                     view->self, (int)view->facts->port,
                     has_task ? ""
                              : "; if the stack is not meant to run there, let the socket proxy "
@@ -225,10 +225,12 @@ static void judge_checks(const struct view *view, const struct snapshot_vip *vip
     problems_add(view, WARNING("checks_differ"),
                  "the service of VIP %s is checked on %s, but not on %s", vip->name, checked,
                  unchecked.text);
-    problems_remedy(
-        view, "add a check to %s on %s; if only %s needs its checks, give them a `weight`. Then %s",
-        advice_configuration(view->facts), unchecked.text, checked,
-        advice_apply(view->facts, ADVICE_EACH).text);
+    problems_remedy(view,
+                    "add a check to %s on %s; if only %s needs its checks, give them "
+                    "a " SETTING("weight")
+                    ". Then %s",
+                    advice_configuration(view->facts), unchecked.text, checked,
+                    advice_apply(view->facts, ADVICE_EACH).text);
 }
 
 static void judge_network(const struct view *view, const struct snapshot_vip *vip)
@@ -270,7 +272,9 @@ static void report_unplugged(const struct view *view, const char *interface)
             return; /* reported as a problem of that VIP */
     problems_add(view, WARNING("heartbeat_interface_down"),
                  "heartbeat interface %s of %s is down or has no carrier", interface, view->self);
-    problems_remedy(view, "check its cable and the other end, or run 'ip link set %s up' on %s",
+    problems_remedy(view,
+                    "check its cable and the other end, or run " COMMAND("ip link set %s up")
+                    " on %s",
                     interface, view->self);
 }
 

@@ -227,6 +227,7 @@ static void test_json_begins_with_the_verdict_and_keeps_unknown_keys(void **)
                                  "  \"problem_levels\": [],\n"
                                  "  \"problem_remedies\": [],\n"
                                  "  \"problem_folded\": [],\n"
+                                 "  \"problem_parts\": [],\n"
                                  "  \"vips\": [\n"
                                  "    {\n"
                                  "      \"verdict\": \"served\",\n"

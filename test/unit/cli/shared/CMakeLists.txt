@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: MIT
-vg_units(convert.c duration.c table.c)
+vg_units(convert.c duration.c marks.c table.c)

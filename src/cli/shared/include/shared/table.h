@@ -53,8 +53,9 @@ void table_deinit(struct table *table);
  * whole: in a pipe or file, or on a terminal that is too narrow to be of use. */
 size_t wrap_columns(FILE *out);
 
-/* Prints a line of prose, without control characters. On a terminal, or if COLUMNS is set, it is
- * wrapped and indented. Text in single quotes or braces is never broken, so it can be copied. */
+/* Prints a line of prose, without marks and control characters. On a terminal, or if COLUMNS is
+ * set, it is wrapped and indented. Text in single quotes or braces is never broken, so it can be
+ * copied. */
 [[gnu::format(printf, 2, 3)]]
 void wrap_print(FILE *out, const char *format, ...);
 /* Ends a line of `used` columns with `text`, which has no newline, and wraps it likewise. */

@@ -2,10 +2,11 @@
 /*
  * advice: phrases for remedies that depend on how the daemon is deployed. A container has no
  * systemd, and a daemon configured by variables has no file. Peers are assumed to be deployed like
- * this node.
+ * this node. The phrases contain marks (shared/marks.h), which whatever prints them must strip.
  */
 #pragma once
 
+#include "shared/marks.h"
 #include "status/snapshot.h"
 
 #include <stdio.h>
@@ -41,7 +42,7 @@ struct advice_command {
 #define RUN_DOCTOR RUN_TOOL("doctor", .reads_file = true)
 #define RUN_STATUS RUN_TOOL("status")
 
-/* Returns the command in single quotes, as the host of `node` can run it. */
+/* Returns the marked command, as the host of `node` can run it. */
 struct advice_text advice_quote(const struct snapshot *facts, struct advice_command command,
                                 const char *node);
 /* Returns "run 'COMMAND' on NODE". */

@@ -38,7 +38,7 @@ static inline const char *problems_status_name(enum status status)
 
 struct problems {
     enum status status;
-    /* owned arrays of objects with "code", "level", "text", "remedy", "vip", "folded",
+    /* owned arrays of objects with "code", "level", "text", "remedy", "marked", "vip", "folded",
      * and perhaps "remedy_in_doctor" and "check" */
     json_t *critical;
     json_t *warnings;
@@ -54,8 +54,10 @@ void problems_judge(const struct snapshot *facts, struct problems *ret);
  * that the status came from, or nullptr. */
 void problems_find(const json_t *json, const char *socket, struct problems *ret);
 
-/* Prepends `status`, `problems` (worst first), and their codes, levels and remedies. */
+/* Prepends `status`, `problems` (worst first), and their codes, levels, remedies and parts. */
 void problems_write(const struct problems *problems, json_t *facts);
+/* Returns a new entry of `problem_parts` for these marked sentences. */
+json_t *problems_split(const char *text, const char *remedy);
 
 void problems_deinit(struct problems *problems);
 

@@ -159,6 +159,12 @@ static void test_no_host_is_told_to_flush_an_address(void **)
     "docker exec $(docker ps -qf label=org.opencontainers.image.title=vipgossip -f " \
     "health=healthy -f health=starting | head -n 1) "
 
+static void assert_printed(struct advice_text advice, const char *expected)
+{
+    marks_strip(advice.text);
+    assert_string_equal(advice.text, expected);
+}
+
 static void test_commands_are_printed_as_the_host_can_run_them(void **)
 {
     const struct {
@@ -187,8 +193,7 @@ static void test_commands_are_printed_as_the_host_can_run_them(void **)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         facts->config_file = cases[i].file;
         facts->socket = cases[i].socket;
-        assert_string_equal(advice_quote(facts, cases[i].command, cases[i].node).text,
-                            cases[i].quoted);
+        assert_printed(advice_quote(facts, cases[i].command, cases[i].node), cases[i].quoted);
     }
     snapshot_free(facts);
 }
@@ -199,10 +204,9 @@ static void test_docker_exec_is_in_each_command_or_in_one_footnote(void **)
     struct advice_footnote footnote = {};
 
     facts->container = true;
-    assert_string_equal(advice_run(facts, RUN_DOCTOR, "n2").text,
-                        "run '" DOCKER "vipgossip doctor' on n2");
+    assert_printed(advice_run(facts, RUN_DOCTOR, "n2"), "run '" DOCKER "vipgossip doctor' on n2");
     facts->footnote = &footnote;
-    assert_string_equal(advice_run(facts, RUN_DOCTOR, "n2").text, "run 'vipgossip doctor' on n2");
+    assert_printed(advice_run(facts, RUN_DOCTOR, "n2"), "run 'vipgossip doctor' on n2");
     assert_true(footnote.is_needed);
     snapshot_free(facts);
 }

@@ -237,6 +237,36 @@ static void test_outages_come_first_and_equal_problems_are_one(void **)
     json_decref(facts);
 }
 
+static void assert_parts(const json_t *facts, const char *key, json_t *expected)
+{
+    const json_t *parts = json_array_get(json_object_get(facts, "problem_parts"), 0);
+
+    assert_true(json_equal(json_object_get(parts, key), expected));
+    json_decref(expected);
+}
+
+#define PART "{s:s, s:s}"
+
+/* The error has quotes, and the characters whose numbers are those of the marks. */
+static void test_only_what_a_rule_marks_is_a_command(void **)
+{
+    json_t *facts = json_pack("{s:s, s:{s:s}}", "node", "a", "reload", "error",
+                              "'reboot' `halt` \u00fe'poweroff\u00ff'");
+    struct problems problems;
+
+    problems_find(facts, nullptr, &problems);
+    problems_write(&problems, facts);
+    assert_parts(facts, "remedy",
+                 json_pack("[" PART PART "]", "kind", "text", "text",
+                           "'reboot' `halt` \u00fe'poweroff\u00ff'; correct it and run ", "kind",
+                           "command", "text", "vipgossip reload"));
+    assert_parts(facts, "problem",
+                 json_pack("[{s:s, s:O}]", "kind", "text", "text",
+                           json_array_get(json_object_get(facts, "problems"), 0)));
+    problems_deinit(&problems);
+    json_decref(facts);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -253,6 +283,7 @@ int main(void)
         cmocka_unit_test(test_a_user_namespace_is_not_taken_for_an_old_kernel),
         cmocka_unit_test(test_what_weakens_the_next_failover_is_named),
         cmocka_unit_test(test_outages_come_first_and_equal_problems_are_one),
+        cmocka_unit_test(test_only_what_a_rule_marks_is_a_command),
     };
 
     return cmocka_run_group_tests(tests, nullptr, nullptr);

@@ -40,7 +40,7 @@ report_findings() {
 # Sets `cache` to the list of the contents that have passed this check with these options.
 find_cache() {
     directory=${VG_ROOTS:-/var/cache/vipgossip-test}
-    options=$({ "$tool" --version; cat .clang-tidy test/lint.sh; } | cksum)
+    options=$({ "$tool" --version; cat .clang-tidy test/.clang-tidy test/lint.sh; } | cksum)
     cache=$directory/analyzed-$check-${options%% *}
     { mkdir -p "$directory" && touch "$cache"; } 2>/dev/null || cache=/dev/null
 }

@@ -344,6 +344,7 @@ class Linters(Tree):
         os.environ["VG_ROOTS"] = str(self.root / "build/cache")
         self.part("analyzer")
         self.script(".clang-tidy", "")
+        self.script("test/.clang-tidy", "")
         self.script("test/c-exempt.txt", "src/exempt.c")
         self.script("bin/clang-tidy-22",
                     'for file; do :; done; [ "$file" != --version ] || exec echo 22.1.0\n'

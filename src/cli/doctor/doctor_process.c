@@ -103,6 +103,7 @@ int doctor_find_descriptor(const struct doctor *doctor, long pid, unsigned long 
     while (found < 0 && (entry = readdir(listing)) != nullptr) {
         char text[LINK_BYTES] = "";
 
+        /* NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dirfd() cannot fail here */
         if (readlinkat(dirfd(listing), entry->d_name, text, sizeof(text) - 1) > 0 &&
             strcmp(text, wanted) == 0)
             found = (int)number_leading(entry->d_name, 10);

@@ -287,12 +287,13 @@ static void warn_of_key_mismatch(struct engine *engine)
     bool any_silent = false;
 
     EACH_BIT (n, engine_peers(engine)) {
+        const uint64_t bit = UINT64_C(1) << n;
+
         if (engine_node(engine, n).state != MEMBER_UNKNOWN)
             continue;
         any_silent = true;
-        if (engine->network.wire.peers[n].mac_failures > 0 &&
-            (engine->warned_of_key >> n & 1) == 0) {
-            engine->warned_of_key |= UINT64_C(1) << n;
+        if (engine->network.wire.peers[n].mac_failures > 0 && (engine->warned_of_key & bit) == 0) {
+            engine->warned_of_key |= bit;
             log_warning("packets from %s fail authentication; check that it has the same cluster "
                         "key and cluster name",
                         engine->conf.nodes[n].name);

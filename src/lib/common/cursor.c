@@ -11,7 +11,7 @@ static const struct form {
     uint8_t width;
     uint64_t least;
 } forms[32] = {
-    [0xC0 - FORMS_FIRST] = {CURSOR_NIL, 0, 0},
+    [0] = {CURSOR_NIL, 0, 0}, /* 0xC0 */
     [0xC2 - FORMS_FIRST] = {CURSOR_BOOL, 0, 0},
     [0xC3 - FORMS_FIRST] = {CURSOR_BOOL, 0, 0},
     [0xC4 - FORMS_FIRST] = {CURSOR_BYTES, 1, 0},

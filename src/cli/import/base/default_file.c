@@ -57,7 +57,7 @@ static bool search_program(const char *path, char ret[static PATH_MAX])
     if (fd < 0)
         return false;
     const size_t size = fstat(fd, &status) == 0 ? (size_t)status.st_size : 0;
-    void *bytes = mmap(nullptr, size, PROT_READ, MAP_PRIVATE, fd, 0);
+    void *bytes = size > 0 ? mmap(nullptr, size, PROT_READ, MAP_PRIVATE, fd, 0) : MAP_FAILED;
 
     (void)close(fd);
     if (bytes != MAP_FAILED) {

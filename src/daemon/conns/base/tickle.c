@@ -67,7 +67,7 @@ static bool send_segment(int fd, const struct segment_ends *ends, uint8_t flags)
 
     memcpy(destination.bytes, ends->destination, conf_family_bytes(ends->family));
     (void)endpoint_fill(&destination, 0, &to);
-    return sendto(fd, segment.bytes, segment.length, 0, &to.any, sizeof(to)) >= 0;
+    return fd >= 0 && sendto(fd, segment.bytes, segment.length, 0, &to.any, sizeof(to)) >= 0;
 }
 
 static void send_tickles(int fd, const struct flow *flow)

@@ -73,8 +73,10 @@ static const char *find_voter_obstacle(const struct engine *engine, const struct
 {
     struct core_config next;
 
+    if (!engine->running)
+        return nullptr;
     convert_to_core(&setup->conf, setup->self, &next);
-    switch (engine->running ? core_may_change_voters(engine->core, &next) : VOTERS_ALLOWED) {
+    switch (core_may_change_voters(engine->core, &next)) {
     case VOTERS_ALLOWED:
         return nullptr;
     case VOTERS_CHANGING:

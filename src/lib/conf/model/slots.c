@@ -34,8 +34,11 @@ static struct slot_map assign_slots(const struct conf_reload *reload, unsigned c
     struct slot_map map = {.count = 0};
     uint64_t occupied = 0;
 
-    for (unsigned i = 0; i < count; i++)
-        occupied |= find(reload, i) < 0 ? 0 : UINT64_C(1) << find(reload, i);
+    for (unsigned i = 0; i < count; i++) {
+        const int was = find(reload, i);
+
+        occupied |= was < 0 ? 0 : UINT64_C(1) << was;
+    }
     for (unsigned i = 0; i < count; i++) {
         const int was = find(reload, i);
         const int slot = was < 0 ? __builtin_ctzll(~occupied) : was;

@@ -36,7 +36,6 @@ static struct cable plug(void **state)
     struct fixture *fixture = fixture_of(state);
     struct keeper *keeper = fixture->keeper;
 
-    /* NOLINTNEXTLINE(cert-env33-c): a fixed command, in the test's own namespace */
     if (system("ip link add va type veth peer name vb address 02:00:00:00:00:09 &&"
                "ip link set vb up && ip link set va up && ip addr add 10.9.0.200/24 dev va &&"
                "ip route add default via 10.9.0.254 &&"

@@ -479,5 +479,8 @@ def test_what_is_built_is_installed_and_then_upgraded(tmp_path, way):
                 'version), VG_VERSION "+1"')
         play("upgrade")
         assert fleet.hosts["n1"].status()["version"].endswith("+1")
+        tools = fleet.hosts["n1"].path("opt/vipgossip-tools")
+        assert fleet.hosts["n1"].call("mkdir", "-p", "/opt/vipgossip-tools/bin").returncode == 0
         play("remove", "-e", "node=all")
         assert not fleet.hosts["n1"].path("usr/local/sbin/vipgossipd").exists()
+        assert not tools.exists()

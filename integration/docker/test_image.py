@@ -156,7 +156,7 @@ def test_the_dockerfile_builds_from_a_git_url_as_the_manual_says(make_cluster, t
     cluster.closers.append(engine.close)
     cluster.net.hosts["n1"].add_address(f"{ADDRESSES['n1']}/24")
     engine.start()
-    engine.import_root(roots.debian(roots.group("image")), "debian:bookworm-slim")
+    engine.import_root(roots.release(roots.SUITE, "image"), "debian:bookworm-slim")
     ns = cluster.net.hosts["n1"].ns
     server = subprocess.Popen(ns.command("git", "daemon", "--export-all", "--listen=127.0.0.1",
                                          f"--base-path={tmp_path}"))

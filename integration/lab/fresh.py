@@ -26,12 +26,17 @@ Result = subprocess.CompletedProcess[str]
 class System(chroot.Chroot):
     def __init__(self, suite: str) -> None:
         super().__init__(roots.debian(["apt"], suite))
+        self.suite = suite
 
     def prepare(self) -> None:
         """Unpacks the tree as a user with umask 077 would."""
         # The later file of reach_mirror() names the real proxy, if there is one.
         (self.root / "etc/apt/apt.conf.d/00direct").write_text('Acquire::http::Proxy "DIRECT";\n')
         roots.reach_mirror(self.root)
+        # An installed Debian has this source, but debootstrap adds none. It has clang-22.
+        mirror = (self.root / "etc/apt/sources.list").read_text().split()[1]
+        (self.root / "etc/apt/sources.list.d/security.list").write_text(
+            f"deb {mirror}-security {self.suite}-security main\n")
         self.call("sh", "-ec", f"rm -rf /var/lib/apt/lists/*; useradd --create-home {USER}")
         chroot.copy_tree(self.root / TREE.lstrip("/"))
         self.call("chmod", "-R", "go=", f"/home/{USER}")

@@ -12,6 +12,8 @@ import subprocess
 CACHE = pathlib.Path(os.environ.get("VG_ROOTS", "/var/cache/vipgossip-test"))
 SUITE = "bookworm"
 SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "scripts" / "install-deps"
+TOOLS = SCRIPT.with_name("install-tools")
+TOOLS_PATH = "/opt/vipgossip-tools/bin"
 BOOTSTRAP_SECONDS = 1500
 
 
@@ -53,7 +55,8 @@ def debian(packages, suite=SUITE):
 def release(suite, *groups):
     """The directory of that release, where its own `scripts/install-deps GROUP...` has run. Raises
     what debootstrap or the script said."""
-    digest = hashlib.sha256(" ".join([suite, *group(*groups)]).encode()).hexdigest()[:12]
+    recipe = " ".join([suite, *group(*groups), TOOLS.read_text()])
+    digest = hashlib.sha256(recipe.encode()).hexdigest()[:12]
     CACHE.mkdir(parents=True, exist_ok=True)
     root = CACHE / f"{suite}-{digest}"
     with open(CACHE / f"{root.name}.lock", "w", encoding="ascii") as lock:
@@ -77,7 +80,8 @@ def reach_mirror(root):
 
 def install(root, groups):
     reach_mirror(root)
-    shutil.copy(SCRIPT, root / "root")
+    for script in (SCRIPT, TOOLS):
+        shutil.copy(script, root / "root")
     subprocess.run(["mount", "-t", "proc", "none", root / "proc"], check=True)
     try:
         done = subprocess.run(["chroot", root, "/root/install-deps", *groups],

@@ -69,12 +69,12 @@ def assert_green(run, passed_min):
     return text[text.rindex(" s  done\n"):]
 
 
-def test_a_user_without_the_packages_gets_a_command_that_apt_accepts(system):
-    texts = [output(system.as_user(f"scripts/{name}"), 1) for name in ("demo", "test")]
-    for text in texts:
-        command = re.search(r"sudo apt-get update && .*", text)[0].replace("sudo ", "")
-        assert "Inst libuv1-dev" in system.call("sh", "-c", f"{command} --simulate")
-    system.call("sh", "-c", "rm -rf /var/lib/apt/lists/*")
+def test_a_user_without_the_packages_gets_one_command_to_run_as_root(system):
+    for name, group in (("demo", "demo"), ("test", "quick")):
+        text = output(system.as_user(f"scripts/{name}"), 1)
+        assert "GCC 16" in text
+        assert re.findall(r"^ +sudo (.*)", text, re.M) == [
+            f"{fresh.TREE}/scripts/install-deps {group}"]
 
 
 def test_the_demo_installs_its_packages_with_the_rights_of_a_container(system):

@@ -10,7 +10,7 @@ import time
 
 import pytest
 
-from lab import answering, client, paths, quick_start, stock
+from lab import answering, client, fresh, pages, paths, quick_start, stock
 from lab.stock import VIP
 
 pytestmark = pytest.mark.long
@@ -120,3 +120,59 @@ def test_one_block_on_each_host_gives_a_vip_that_fails_over(site, tmp_path, caps
     assert_the_key_is_secret(first, block)
     with capsys.disabled():
         print(f"\nquick start with packages: {clock.report()}; outage {report.outage_ms:.0f} ms")
+
+
+def system_state(system):
+    """Returns what the download of the build tools must leave alone."""
+    return system.call("sh", "-c", "gcc --version; cmake --version; dpkg-query -W; "
+                       "find /etc/apt /var/lib/apt/lists -type f -exec cksum {} + | sort")
+
+
+def assert_done(done, code=0):
+    assert done.returncode == code, done.stdout
+    return done.stdout
+
+
+@pytest.fixture(scope="module")
+def builder():
+    """A stock Debian 12, on which the README's command has built the .deb."""
+    if reason := stock.missing():
+        pytest.skip(reason)
+    with contextlib.closing(fresh.System("bookworm")) as system:
+        system.prepare()
+        [build] = quick_start.blocks(HEADING, "bash")
+        system.said = assert_done(system.as_root(build))
+        yield system
+
+
+def test_a_package_from_a_stock_debian_12_fails_over_on_12_and_13(builder, site):
+    [package] = builder.root.glob("home/*/*/build-deb/*.deb")
+    block = site.make_block()
+    for host in site.hosts:
+        shutil.copy(package, host.home)
+        host.paste(block)
+    holder, standby = site.roles(VIP)
+    report = answers(site.net, lambda: holder.paste("systemctl stop vipgossipd\n"))
+    assert report.answered_by() == [holder.host.name, standby.host.name]
+    assert report.outage_ms < FAILOVER_MS + report.stall_ms_max, report.data
+    assert re.search(r"Built with .* 16\.", builder.call(
+        "sh", "-c", f"dpkg-deb --fsys-tarfile {fresh.TREE}/build-deb/*.deb | "
+        "tar -xO ./usr/share/doc/vipgossip/changelog.gz | gunzip"))
+
+
+def test_the_build_tools_can_be_removed_and_change_nothing_else(builder):
+    assert assert_done(builder.as_root("scripts/install-deps build")) == ""
+    assert_done(builder.as_root(re.search(r"To remove the tools, run: (.*)", builder.said)[1]))
+    assert not list((builder.root / "opt").iterdir())
+    before = system_state(builder)
+    for command, needed in (("cmake -B build", "CMake 4.4"), ("scripts/package", "GCC 16")):
+        refusal = assert_done(builder.as_user(command), 1)
+        assert needed in refusal
+    [remedy] = re.findall(r"^ +sudo (.*)", refusal, re.M)
+    assert_done(builder.as_root(remedy))
+    assert system_state(builder) == before
+    # The manual's commands, as far as they configure the build.
+    configure = pages.block("docs/INSTALL.md", "prefix=").partition(" && cmake --build")[0]
+    assert "GNU 16." in assert_done(builder.as_user(configure))
+    assert "needs GCC 16" in assert_done(builder.as_user(
+        "CC=/usr/bin/gcc /opt/vipgossip-tools/bin/cmake -B build-old"), 1)

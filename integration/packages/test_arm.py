@@ -31,7 +31,9 @@ TESTS = """
 """.split()
 # Of these, some run no code for that processor, or need the kernel or too much time.
 LEFT_OUT = "_layers|_keeper|_connections|story_loss"
-CTEST = ["ctest", "--test-dir", "/b", "-R", "|".join(f"^{name}$" for name in TESTS), "-E", LEFT_OUT]
+CMAKE = f"{roots.TOOLS_PATH}/cmake"
+CTEST = [f"{roots.TOOLS_PATH}/ctest", "--test-dir", "/b", "-E", LEFT_OUT,
+         "-R", "|".join(f"^{name}$" for name in TESTS)]
 # The cheapest to compile and emulate together. The release has the optimised programs.
 FLAGS = ["-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_C_FLAGS_DEBUG=-Og"]
 
@@ -63,12 +65,12 @@ def cross(request):
     try:
         root.bring_tree()
         one = Cross(root, request.param)
-        root.call("cmake", "-S", "/src", "-B", "/b", "-G", "Ninja", *FLAGS,
+        root.call(CMAKE, "-S", "/src", "-B", "/b", "-G", "Ninja", *FLAGS, "-DVG_WERROR=ON",
                   "-DCMAKE_SYSTEM_NAME=Linux", f"-DCMAKE_SYSTEM_PROCESSOR={one.processor}",
-                  f"-DCMAKE_C_COMPILER={one.triplet}-gcc",
+                  f"-DCMAKE_C_COMPILER={roots.TOOLS_PATH}/{one.triplet}-gcc",
                   f"-DPKG_CONFIG_EXECUTABLE=/usr/bin/{one.triplet}-pkg-config",
                   f"-DCMAKE_CROSSCOMPILING_EMULATOR={';'.join(one.emulator)}")
-        root.call("cmake", "--build", "/b", "--target", "vipgossip-sim", *programs(root))
+        root.call(CMAKE, "--build", "/b", "--target", "vipgossip-sim", *programs(root))
         yield one
     finally:
         root.close()

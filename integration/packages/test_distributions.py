@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: MIT
-"""Other releases than the one below these tests: the tree built and packaged in the user
-land of each, and its daemon in one cluster with those that were built here. Run by
-`scripts/test --long distributions`."""
+"""Debian 13: the tree built and packaged in its user land, and its daemon in one cluster with those
+that were built here. Run by `scripts/test --long distributions`."""
 import urllib.request
 
 import pytest
@@ -10,21 +9,14 @@ from lab import paths, roots, safety, web
 from lab.chroot import Chroot
 
 pytestmark = pytest.mark.long
-RELEASES = {"trixie": "Debian 13", "noble": "Ubuntu 24.04"}
 
 
-@pytest.fixture(scope="module", params=RELEASES, ids=RELEASES.get)
-def release(request):
+@pytest.fixture(scope="module")
+def release():
     """With the tree in /src, and what its own scripts/install-deps has installed."""
     if roots.missing():
         pytest.skip(roots.missing())
-    try:
-        lower = roots.release(request.param, "demo", "package")
-    except RuntimeError as error:
-        if request.param == "trixie":
-            raise
-        pytest.skip(f"{RELEASES[request.param]} cannot be had here: {str(error).splitlines()[-1]}")
-    one = Chroot(lower)
+    one = Chroot(roots.release("trixie", "demo", "package"))
     try:
         one.bring_tree()
         yield one

@@ -2,7 +2,7 @@
 """Builds the release of this tree into one folder: for each processor a .deb, an .rpm, a tarball
 with an installer and a container image; the Ansible collection; checksums, and the licences and
 source code of what they bundle. Runs on Debian 12 for amd64, and needs root only to install missing
-packages. With the same Debian packages installed, two builds of one commit are identical.
+packages. With the same Debian packages and compiler, two builds of one commit are identical.
 docs/INSTALL.md describes the files."""
 import argparse
 import hashlib

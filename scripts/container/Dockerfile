@@ -5,8 +5,9 @@ ARG BASE=debian:bookworm-slim
 ARG BUILD_BASE=${BASE}
 
 FROM ${BUILD_BASE} AS build
-COPY scripts/install-deps /
+COPY scripts/install-deps scripts/install-tools /
 RUN /install-deps image
+ENV PATH=/opt/vipgossip-tools/bin:$PATH
 COPY . /src
 RUN cmake -S /src -B /build -G Ninja -DCMAKE_BUILD_TYPE=RelWithDebInfo \
         -DCMAKE_INSTALL_PREFIX=/usr -DVG_TESTS=OFF -DVG_SIM=ON && \

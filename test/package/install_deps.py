@@ -1,26 +1,33 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""What scripts/install-deps says where it cannot install. Each system is a PATH with stubs; the
-long part `distributions` runs the real apt."""
+"""What scripts/install-deps and scripts/install-tools say where they cannot install. Each system is
+a PATH with stubs; the long parts `deb` and `distributions` run the real apt."""
 import pathlib
 import shutil
 import subprocess
 import tempfile
 import unittest
 
-SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "scripts/install-deps"
+SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "scripts"
+CURRENT = {"gcc": "echo 16", "cmake": "echo cmake version 4.4.0"}
+KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 
 
-def run(*arguments, **stubs):
+def run(*arguments, script="install-deps", **stubs):
+    """Runs copies of the scripts, which see neither this machine's tools nor its keyring."""
     with tempfile.TemporaryDirectory() as directory:
         for name in ("cat", "sed", "tr"):
             pathlib.Path(directory, name).symlink_to(shutil.which(name))
-        for name, text in {"id": "echo 1000", **stubs}.items():
-            stub = pathlib.Path(directory, name.replace("_", "-"))
-            stub.write_text(f"#!/bin/sh\n{text}\n")
-            stub.chmod(0o755)
-        return subprocess.run([SCRIPT, *arguments], env={"PATH": directory}, text=True,
-                              capture_output=True, check=False)
+        texts = {name.replace("_", "-"): f"#!/bin/sh\n{text}\n"
+                 for name, text in {"id": "echo 1000", **stubs}.items()}
+        for name in ("install-deps", "install-tools"):
+            texts[name] = ((SCRIPTS / name).read_text().replace("/opt/", f"{directory}/")
+                           .replace(KEYRING, f"{directory}/keyring"))
+        for name, text in texts.items():
+            pathlib.Path(directory, name).write_text(text)
+            pathlib.Path(directory, name).chmod(0o755)
+        return subprocess.run([f"{directory}/{script}", *arguments], env={"PATH": directory},
+                              text=True, capture_output=True, check=False)
 
 
 def apt(installed, known):
@@ -44,10 +51,11 @@ class Advice(unittest.TestCase):
             self.assertEqual([word for word in words if word.endswith(("-dev", "-"))], [])
 
     def test_an_unknown_system_is_told_what_is_missing(self):
-        self.assertRegex(run("build").stderr, r"missing: .*libuv1-dev.*\n.*equivalents")
+        self.assertRegex(run("build", **CURRENT).stderr,
+                         r"missing: .*libuv1-dev.*\n.*equivalents")
 
     def test_what_is_there_from_another_source_is_not_missing(self):
-        tools = {"gcc": "", "cmake": "", "make": "", "pkg_config": ""}
+        tools = {**CURRENT, "make": "", "pkg_config": ""}
         for system in ({}, apt("bash", "bash")):
             done = run("compile", **tools, **system)
             self.assertEqual((done.returncode, done.stdout + done.stderr), (0, ""))
@@ -64,6 +72,43 @@ class Advice(unittest.TestCase):
 
     def test_an_unknown_group_is_refused(self):
         self.assertEqual(run("none", "build").returncode, 2)
+
+
+class Tools(unittest.TestCase):
+    def missing(self, *arguments, **stubs):
+        return run("--missing", *arguments, script="install-tools", **stubs).stdout.split()
+
+    def test_versions_are_compared_as_numbers(self):
+        for version, missing in (("9", ["gcc"]), ("15.2.0", ["gcc"]), ("16", []), ("100.1", [])):
+            self.assertEqual(self.missing(**{**CURRENT, "gcc": f"echo {version}"}), missing)
+        for version, missing in (("3.31.6", ["cmake"]), ("4.3.4", ["cmake"]), ("4.4.0-rc1", []),
+                                 ("4.10.0", []), ("10.0.0", [])):
+            self.assertEqual(self.missing(gcc="echo 16", cmake=f"echo cmake version {version}"),
+                             missing)
+
+    def test_another_processor_needs_its_own_compiler(self):
+        self.assertEqual(self.missing("--arch", "arm64", **CURRENT), ["aarch64-linux-gnu-gcc"])
+
+    def test_nothing_is_downloaded_if_path_has_the_tools(self):
+        done = run(script="install-tools", id="echo 0", keyring="", **CURRENT, **apt("", ""))
+        self.assertEqual((done.returncode, done.stdout + done.stderr), (0, ""))
+
+    def test_a_user_on_debian_gets_one_command(self):
+        old = {"gcc": "echo 12", "cmake": "echo cmake version 3.25.1", "make": "", "keyring": ""}
+        for libraries, command in (("", "install-tools"), ("exit 1", "install-deps compile")):
+            done = run("compile", pkg_config=libraries, **old, **apt("bash", "bash"))
+            self.assertEqual((done.returncode, done.stderr.count("sudo")), (1, 1))
+            self.assertRegex(done.stderr, rf"(?s)GCC 16 and CMake 4\.4.*sudo \S+/{command}\n$")
+
+    def test_another_distribution_brings_its_own_tools(self):
+        for system in ({}, apt("bash", "bash")):
+            done = run("compile", gcc="echo 14", cmake=CURRENT["cmake"], make="", pkg_config="",
+                       **system)
+            self.assertEqual(done.returncode, 1)
+            self.assertRegex(done.stderr, r"GCC 16.*too old: gcc\n.*yourself.*a release")
+
+    def test_a_host_that_only_runs_the_programs_needs_no_tools(self):
+        self.assertNotIn("GCC", run("run", **apt("bash", "bash")).stderr)
 
 
 if __name__ == "__main__":

@@ -17,7 +17,9 @@
       umask 022
       archive=$2
       build=${archive%/*}
-      cmake -S "$1" -B "$build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DVG_TESTS=OFF \
+      . "$1/scripts/lib/tools.sh"
+      # Without --fresh, CMake would keep the compiler of an earlier build, even if it is too old.
+      cmake --fresh -S "$1" -B "$build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DVG_TESTS=OFF \
           -DVG_WERROR=OFF -DCMAKE_INSTALL_PREFIX="$3"
       cmake --build "$build" --parallel "$(nproc)"
       rm -rf "$build/stage"

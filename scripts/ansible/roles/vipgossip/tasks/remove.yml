@@ -92,6 +92,7 @@
     - /etc/systemd/system/vipgossip-migrate.service
     - /etc/systemd/system/vipgossipd.service.wants/vipgossip-migrate.service
     - "{{ __vipgossip_polkit }}"
+    - /opt/vipgossip-tools
     - /run/vipgossip
     - /usr/local/src/vipgossip
     - /var/cache/vipgossip

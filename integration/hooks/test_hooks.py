@@ -444,7 +444,7 @@ def write_hooks(cluster):
     """The example as the hook of every node, with a token."""
     for node in cluster.nodes.values():
         (node.directory / "token").write_text("secret\n")
-        hook = node.directory / "hook"
+        hook = node.directory / "move-address"  # under another name, the VIP would not fail back
         hook.write_text(f'#!/bin/sh\nPATH={paths.TOOL.parent}:$PATH exec {example("move-address")} '
                         f'http://127.0.0.1:9100/v1 {node.directory}/token {node.socket}\n')
         hook.chmod(0o755)

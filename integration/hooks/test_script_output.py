@@ -109,7 +109,7 @@ def test_a_background_program_outlives_its_script_the_checker_and_the_daemon(mak
 
 
 def test_calls_leave_no_descriptor_and_no_zombie_in_a_container(make_cluster):
-    cluster = make_cluster(2)
+    cluster = make_cluster(2, vip={"web": {"preempt": True}})
     node = prepare(cluster, "notify", "(sleep 0.2; echo late) &")
     command = node.command()
     node.command = lambda: ["unshare", "--pid", "--kill-child", "--mount-proc", *command]

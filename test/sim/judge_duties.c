@@ -54,14 +54,15 @@ static bool unites_group(const struct judge *judge, uint8_t node, uint8_t vip)
     return false;
 }
 
-/* Checks that a healthy holder is not preempted while preempt is off. */
+/* Checks that a healthy holder is not preempted unless the configuration asks for it. */
 static void judge_preempt(struct judge *judge, uint8_t node, uint8_t vip)
 {
     struct vip_view view;
     cluster_view_vip(judge->cluster, node, vip, &view);
     uint8_t holder = view.holder;
-    if (judge->preempt || holder == NODE_NONE || holder == node || !judge_is_settled(judge) ||
-        !judge->direct || unites_group(judge, node, vip) || oracle_is_contested(judge, vip)) {
+    if (holder == NODE_NONE || holder == node || oracle_may_preempt(judge, node, holder, vip) ||
+        !judge_is_settled(judge) || !judge->direct || unites_group(judge, node, vip) ||
+        oracle_is_contested(judge, vip)) {
         return;
     }
     const struct judge_node *state = &judge->nodes[holder];

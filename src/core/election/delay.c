@@ -9,9 +9,15 @@
  *   PREEMPT    preempt_delay after a return or a recovery      the same
  *   UNSTEADY   preempt_delay after the last failed run         a check has failed on the holder
  *   UNCHECKED  a minute after a boot                           the same
+ *   STAYS      never, if nobody has asked for this move        a check fails on the holder alone
  *
  * Only the first keeps the node from a vacant VIP. The others choose among equals, and do not apply
  * to a take, or beside a holder that is unhealthy or drained.
+ *
+ * STAYS is the rule for failback. A node takes nothing from a holder of equal priority, and nothing
+ * from one of lower priority that may have newer data (conf/stay.h). It is a delay rather than a
+ * criterion of the election, so nodes that decide differently still agree on the holder. The first
+ * holder of such a VIP keeps it, so a node that starts waits briefly for a preferred one.
  *
  * After a power cut, the host that boots first may have only a replica of the data. The waits must
  * not favour it: BOOTED lasts a little longer while a preferred node still waits, and UNCHECKED
@@ -118,30 +124,71 @@ static bool has_lost_by_weight(const struct core *core, uint8_t vip,
     return false;
 }
 
+/* Has a check failed on the holder, and not begun to fail here? Unlike has_lost_by_weight(), this
+ * is also true of the preferred node, or a weight would move the VIP only once. */
+static bool fails_only_on(const struct core *core, uint8_t vip, uint8_t holder,
+                          const struct group_fitness *group)
+{
+    const uint32_t failed = core->members[holder].record.failed_check;
+    EACH_BIT (check, failed != ID_NONE ? group->checks.passing : 0)
+        if (core->config.checks[check].id == failed)
+            return true;
+    return !group->has_failed && group->checks.falling == 0 && has_failed_on(core, vip, holder);
+}
+
+/* --- Failback --- */
+
+/* Would the election move the VIP here, although nobody has asked for that? A holder that is not
+ * ready wants to be replaced, as when its group has moved. */
+static bool spares_holder(const struct core *core, uint8_t vip, const struct group_fitness *group)
+{
+    const uint8_t holder = election_other_holder(core, vip);
+    if (holder == NODE_NONE)
+        return false;
+    const struct record_vip *entry = members_entry(core, holder, vip);
+    const bool spares = entry->priority == core->draft.vips[vip].priority
+                            ? core->config.vips[vip].spares_equal
+                            : group_stays(core, vip) && !fails_only_on(core, vip, holder, group);
+    return spares && entry->ready != VIP_READY_NO &&
+           election_prefers(core, vip, core->config.self, holder);
+}
+
+/* Returns until when this node leaves the VIP to a preferred node that has started with it. 0: it
+ * does not. A VIP that keepalived has just released has an heir instead [SPEC R167]. */
+static struct mono joint_start_ends(const struct core *core, uint8_t vip)
+{
+    const struct mono ends = mono_add(core->started_at, BACKUP_NS);
+    if (!is_pending(core, ends) || !group_stays(core, vip) || own_may_hold(core, vip) ||
+        core->arbiters[vip].ever_held || election_holder(core, vip) != NODE_NONE ||
+        is_pending(core, core->conflicts[vip].heirs_until))
+        return (struct mono){};
+    EACH_BIT (node, members_live_peers(core) & core->config.vips[vip].candidates) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (entry != nullptr && entry->priority > core->draft.vips[vip].priority &&
+            core->members[node].record.failed_check == ID_NONE &&
+            election_tier(core, vip, node) != TIER_DRAINED)
+            return ends;
+    }
+    return (struct mono){};
+}
+
 /* --- The answer --- */
+
+static bool is_endless(const struct core *core, const struct delay_finding *finding)
+{
+    return mono_elapsed(finding->until, core->now) > UINT16_MAX * NS_PER_S;
+}
 
 static void keep_later(struct delay_finding *longest, enum delay_kind kind, struct mono until)
 {
     static const enum reason reasons[DELAY_KIND_COUNT] = {
         [DELAY_BOOTED] = REASON_STARTUP_DELAY, [DELAY_STARTED] = REASON_STARTUP_DELAY,
         [DELAY_PREEMPT] = REASON_DELAYED,      [DELAY_UNSTEADY] = REASON_DELAYED,
-        [DELAY_UNCHECKED] = REASON_BOOT_DELAY,
+        [DELAY_UNCHECKED] = REASON_BOOT_DELAY, [DELAY_STAYS] = REASON_STAYS,
     };
     if (mono_before(longest->until, until))
         *longest = (struct delay_finding){
             kind, kind == DELAY_BOOTED ? VIP_READY_NO : VIP_READY_VACANT, reasons[kind], until};
-}
-
-/* Only the replica may have the script that promotes it. The returning primary has old data all the
- * same. */
-static bool heeds_promoter(const struct core *core, uint8_t vip)
-{
-    if (!core->config.heeds_promoter || core->config.vips[vip].is_pooled)
-        return false;
-    EACH_BIT (node, members_live_peers(core))
-        if (core->members[node].record.may_promote)
-            return true;
-    return false;
 }
 
 static void add_preemption_delays(const struct core *core, uint8_t vip,
@@ -149,7 +196,7 @@ static void add_preemption_delays(const struct core *core, uint8_t vip,
 {
     const struct delay *delay = &core->delays[vip];
     keep_later(longest, is_pending(core, startup_ends(core)) ? DELAY_STARTED : DELAY_PREEMPT,
-               heeds_promoter(core, vip) ? mono_add(core->now, DELAY_NEVER_NS) : delay->ready_at);
+               delay->ready_at);
     if (!is_pending(core, mono_max(delay->steady_at, unchecked_ends(core, vip))))
         return;
     const uint8_t holder = election_other_holder(core, vip);
@@ -170,8 +217,14 @@ struct delay_finding delay_find(const struct core *core, uint8_t vip,
         keep_later(&ret, DELAY_BOOTED, booted_ends(core, other));
     if (ret.kind != DELAY_NONE)
         return ret;
+    const struct mono joint_start = joint_start_ends(core, vip);
+    if (is_pending(core, joint_start) && !take_applies(core, vip, group))
+        return (struct delay_finding){DELAY_STARTED, VIP_READY_NO, REASON_PREFERRED_STARTS,
+                                      joint_start};
     EACH_BIT (other, vips)
         add_preemption_delays(core, other, &ret);
+    if (!is_endless(core, &ret) && spares_holder(core, vip, group))
+        keep_later(&ret, DELAY_STAYS, MONO_NEVER);
     if (ret.kind == DELAY_NONE || take_applies(core, vip, group) ||
         group_would_relieve(core, vip, group) || has_lost_by_weight(core, vip, group))
         return none;
@@ -215,9 +268,11 @@ static bool is_noticeable(const struct core *core, uint8_t vip, const struct gro
     if (finding->kind == DELAY_BOOTED)
         return true;
     const uint8_t holder = election_other_holder(core, vip);
-    if (holder == NODE_NONE || core->draft.vips[vip].ready == VIP_READY_NO ||
-        mono_elapsed(finding->until, core->now) > UINT16_MAX * NS_PER_S) /* `never` */
+    if (holder == NODE_NONE || core->draft.vips[vip].ready == VIP_READY_NO)
         return false;
+    /* Nobody misses a move between equals, or one that `never` has ruled out. */
+    if (is_endless(core, finding))
+        return finding->kind == DELAY_STAYS && election_compare(core, vip, self, holder) > 0;
     return election_prefers(core, vip, self, holder) ||
            (core->spread.is_active && election_compare(core, vip, self, holder) == 0);
 }
@@ -229,7 +284,8 @@ struct record_delay delay_record_field(const struct core *core, uint8_t vip,
     struct record_delay ret = {};
     if (is_noticeable(core, vip, group, &finding)) {
         ret.kind = finding.kind;
-        ret.seconds = (uint16_t)((mono_elapsed(finding.until, core->now) - 1) / NS_PER_S + 1);
+        if (!is_endless(core, &finding))
+            ret.seconds = (uint16_t)((mono_elapsed(finding.until, core->now) - 1) / NS_PER_S + 1);
     }
     if (!entry_has_vip(&core->draft.vips[vip]))
         return ret;
@@ -337,9 +393,10 @@ struct mono delay_deadline(const struct core *core)
     struct mono ret = MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct delay *delay = &core->delays[vip];
-        const struct mono ends[] = {booted_ends(core, vip), delay->ready_at,
-                                    delay->steady_at,       unchecked_ends(core, vip),
-                                    startup_ends(core),     next_second(core, vip)};
+        const struct mono ends[] = {booted_ends(core, vip),     delay->ready_at,
+                                    delay->steady_at,           unchecked_ends(core, vip),
+                                    startup_ends(core),         next_second(core, vip),
+                                    joint_start_ends(core, vip)};
         for (size_t i = 0; i < ARRAY_SIZE(ends); i++)
             ret = is_pending(core, ends[i]) ? mono_min(ret, ends[i]) : ret;
     }

@@ -8,7 +8,7 @@ vg_library(conf
           parse/setting.c parse/validate.c parse/value.c parse/webhook.c
           model/address.c model/change.c model/circular.c model/endpoint.c model/fail.c model/hash.c
           model/key.c model/keywords.c model/members.c model/notes.c model/pause.c model/query.c
-          model/slots.c model/summary.c model/typo.c model/url.c
+          model/slots.c model/stay.c model/summary.c model/typo.c model/url.c
   LINK vg_common vg_log vg_text PkgConfig::SODIUM)
 
 # parse/webhook.c recognizes the shipped script by its digest.

@@ -37,6 +37,7 @@
  *   change            what a reload changes, and what it refuses
  *   hash              the settings that must match on all nodes, as a hash and as text
  *   key               cluster keys and node keys
+ *   stay              when a VIP stays on a holder that this node outranks
  *   pause             the times that follow from pause_tolerance
  *   members           the members of an open cluster, and the settings that their names select
  *   query             lookups and derived values

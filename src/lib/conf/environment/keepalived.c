@@ -339,8 +339,8 @@ static void tolerate_pauses(const struct image_variable *all, struct conf *conf)
         conf->pause_tolerance_ns = span_min(down_ns - conf->interval_ns, CONF_PAUSE_MAX_NS);
 }
 
-/* A notify script may promote a database. With one, the VIP makes no move that keepalived would not
- * have made. */
+/* A notify script may promote a database. With one, a pause that keepalived tolerated must not move
+ * the VIP. */
 static int finish(const struct image_variable *all, struct conf_target *target)
 {
     struct conf *conf = &target->draft->conf;
@@ -348,15 +348,15 @@ static int finish(const struct image_variable *all, struct conf_target *target)
         return -1;
     if (keepalived_notify_runs(all))
         tolerate_pauses(all, conf);
-    conf->heeds_promoter = image_has_nopreempt(all) && getenv("VIPGOSSIP_PREEMPT") == nullptr;
-    if (getenv("VIPGOSSIP_PREEMPT_DELAY") != nullptr)
-        return 0;
-    conf->may_promote = conf->heeds_promoter && keepalived_notify_runs(all);
-    /* A delay stands for nopreempt, because `preempt` would have to match on all nodes. */
+    conf->had_nopreempt = image_has_nopreempt(all);
     const uint64_t usual_ns = sees_service(conf) ? 0 : IMAGE_PREEMPT_DELAY_S * NS_PER_S;
-    for (int i = 0; i < conf->vip_count; i++)
-        if (conf->vips[i].preempt && conf->vips[i].pool == 0)
-            conf->vips[i].preempt_delay_ns = conf->may_promote ? DELAY_NEVER_NS : usual_ns;
+    for (int i = 0; i < conf->vip_count; i++) {
+        struct conf_vip *vip = &conf->vips[i];
+
+        vip->has_preempt |= image_preempts(all);
+        if (vip->preempt && vip->pool == 0 && getenv("VIPGOSSIP_PREEMPT_DELAY") == nullptr)
+            vip->preempt_delay_ns = usual_ns;
+    }
     return 0;
 }
 

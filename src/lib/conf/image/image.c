@@ -201,12 +201,16 @@ static bool has_weight(const struct image_variable *all)
 }
 
 /* arcts' image has no nopreempt, and keepalived ignores it with "state MASTER". */
-bool image_has_nopreempt(const struct image_variable *all)
+bool image_preempts(const struct image_variable *all)
 {
     const struct image_row *image = find_image(all);
 
-    return (image == nullptr || image->priorities != arcts) && image_state(all) != IMAGE_MASTER &&
-           !has_weight(all);
+    return (image != nullptr && image->priorities == arcts) || image_state(all) == IMAGE_MASTER;
+}
+
+bool image_has_nopreempt(const struct image_variable *all)
+{
+    return !image_preempts(all) && !has_weight(all);
 }
 
 uint8_t image_differing_priority(const struct image_variable *all)

@@ -64,7 +64,9 @@ static int begin_vip(struct conf_target *target, const struct conf_place *place,
     conf_set_defaults(target, CONF_SECTION_VIP);
     vip->address_first = conf->address_count;
     vip->route_first = conf->route_count;
-    vip->preempt_equal = !conf_draft_is_open(draft); /* a joining node must not move VIPs */
+    /* The election's default, which is part of the hash. Unless the key is set, no node takes a VIP
+     * from an equal holder either way [SPEC R53]. */
+    vip->preempt_equal = !conf_draft_is_open(draft);
     vip->fail_open = conf->fail_open;
     vip->lease_ns = 4 * conf->interval_ns;
     vip->keep_connections_ns = conf_keyword(CONF_SECTION_VIP, "keep_connections")->range.max;

@@ -12,6 +12,7 @@
 #include "parse/route.h"
 #include "parse/value.h"
 
+#include "common/array.h"
 #include "common/name.h"
 #include "conf/routed.h"
 #include "conf/url.h"
@@ -196,15 +197,29 @@ static int parse_heartbeat_interface(struct conf_input *in)
     return 0;
 }
 
+/* Only the name counts, because operators copy these hooks and edit them. */
+static bool is_shipped_hook(const char *name)
+{
+    static const char *const names[] = {"vipgossip-cloud", "move-address", "webhook",
+                                        "uptime-kuma"};
+
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+        if (strcmp(name, names[i]) == 0)
+            return true;
+    return false;
+}
+
 static int parse_hook(struct conf_input *in)
 {
-    const char *name = strrchr(in->text, '/');
+    const char *slash = strrchr(in->text, '/');
+    const char *name = slash != nullptr ? slash + 1 : in->text;
 
     if (in->conf->hook.count == 0) {
         if (in->text[0] != '/' && strstr(in->text, "://") != nullptr)
             return conf_fail(in->place, "takes a program; for a URL, write webhook = \"URL\"");
         in->conf->hook_id = name_id(in->text);
-        in->conf->hook_is_cloud = name != nullptr && strcmp(name, "/vipgossip-cloud") == 0;
+        in->conf->hook_is_cloud = strcmp(name, "vipgossip-cloud") == 0;
+        in->conf->hook_is_custom = !is_shipped_hook(name);
     }
     return parse_program(in);
 }
@@ -312,6 +327,15 @@ static int parse_mode(struct conf_input *in)
                          in->text);
     vip->mode = quorum ? CONF_QUORUM : CONF_AVAILABLE;
     return 0;
+}
+
+static int parse_preempt(struct conf_input *in)
+{
+    struct conf_vip *vip = in->record;
+    bool *is_set = in->field == &vip->preempt ? &vip->has_preempt : &vip->has_preempt_equal;
+
+    *is_set = !in->is_default;
+    return parse_boolean(in);
 }
 
 static int parse_preempt_delay(struct conf_input *in)
@@ -476,7 +500,7 @@ static conf_parser *const parsers[CONF_TYPE_COUNT] = {
     [CONF_TYPE_PUBLIC_KEY] = parse_public_key,
     [CONF_TYPE_VIP_ADDRESS] = parse_vip_address,
     [CONF_TYPE_MODE] = parse_mode,
-    [CONF_TYPE_PREEMPT] = parse_boolean,
+    [CONF_TYPE_PREEMPT] = parse_preempt,
     [CONF_TYPE_PREEMPT_DELAY] = parse_preempt_delay,
     [CONF_TYPE_LEASE] = parse_lease,
     [CONF_TYPE_KERNEL_LEASE] = parse_kernel_lease,

@@ -14,6 +14,7 @@
 #include "common/array.h"
 #include "common/span.h"
 #include "conf/conf.h"
+#include "conf/stay.h"
 #include "import/command.h"
 #include "text/buffer.h"
 
@@ -102,7 +103,8 @@ static void describe_vips(const struct conf *conf, char *ret)
             ADD(" %s", CONF_ADDRESS_STRING(&conf->addresses[vip->address_first + i]));
         ADD("%s%s%s", vip->interface[0] != '\0' ? " on " : "", vip->interface,
             vip->group[0] != '\0' ? " grouped" : "");
-        if (vip->preempt_delay_ns == DELAY_NEVER_NS)
+        const bool stays = conf_vip_stay(conf, (unsigned)(vip - conf->vips)) == CONF_STAY_NOTIFY;
+        if (vip->preempt_delay_ns == DELAY_NEVER_NS || (stays && conf->had_nopreempt))
             ADD(" never");
         else
             ADD(" after %us", (unsigned)(vip->preempt_delay_ns / NS_PER_S));

@@ -47,14 +47,6 @@ static void configure_two_checks(void *arg, uint8_t self, struct core_config *re
     ret->checks[1] = (struct core_check){.rise = 1, .fall = 1, .weight = -10, .vips = 2, .id = 8};
 }
 
-/* Only B has a notify script. */
-static void configure_promoter(void *arg, uint8_t self, struct core_config *ret)
-{
-    configure(arg, self, ret);
-    ret->heeds_promoter = true;
-    ret->may_promote = self == B;
-}
-
 static int set_up(void **)
 {
     config = ranked(1);
@@ -276,19 +268,6 @@ static void test_a_node_that_would_not_preempt_publishes_no_delay(void **)
     assert_int_equal(published_delay().kind, DELAY_NONE);
 }
 
-static void test_no_node_preempts_beside_a_promoter_but_it_fails_over(void **)
-{
-    config.configure = configure_promoter;
-    start_preferred_last(false);
-    run(2 * UNCHECKED_S);
-    assert_true(holds(B));
-    assert_int_equal(published_delay().kind, DELAY_NONE);
-    cluster_deliver(cluster, B, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}},
-                    nullptr);
-    run(1);
-    assert_true(holds(A));
-}
-
 static void test_the_delay_never_is_no_wait(void **)
 {
     config.preempt_delay_ns = DELAY_NEVER_NS;
@@ -472,7 +451,6 @@ int main(void)
         TEST(test_preempt_delay_follows_startup_delay),
         TEST(test_a_reload_shortens_the_wait_but_does_not_lengthen_it),
         TEST(test_a_node_that_would_not_preempt_publishes_no_delay),
-        TEST(test_no_node_preempts_beside_a_promoter_but_it_fails_over),
         TEST(test_the_delay_never_is_no_wait),
         TEST(test_an_unchecked_vip_is_not_preempted_for_a_minute_after_a_boot),
         TEST(test_an_unchecked_vip_returns_at_once_after_a_restart),

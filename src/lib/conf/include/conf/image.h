@@ -106,6 +106,8 @@ unsigned image_router_id(const struct image_variable *all);
 const struct image_variable *image_interface(const struct image_variable *all);
 /* Returns true if a script, a command or a port is checked. */
 bool image_checks_service(const struct image_variable *all);
+/* Returns true if the old container preempted, which counts as `preempt = true`. */
+bool image_preempts(const struct image_variable *all);
 /* Returns true if the old container did not preempt, and no weight needs preemption. */
 bool image_has_nopreempt(const struct image_variable *all);
 /* Returns true if a variable with this role has a command as its value. */

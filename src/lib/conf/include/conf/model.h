@@ -146,6 +146,8 @@ struct conf_vip {
     uint64_t lease_ns;
     uint64_t renewal_max_ns; /* renew kernel_lease at least this often; 0: twice per lifetime */
     uint32_t kernel_lease_s; /* whole seconds; 0: off, the address has no lifetime */
+    bool has_preempt;        /* set explicitly; see conf/stay.h */
+    bool has_preempt_equal;  /* likewise */
     bool has_preempt_delay;  /* set explicitly, so there is no default wait after a boot */
     bool has_lease;          /* set explicitly, so a holder never requests a shorter one */
     bool has_kernel_lease;   /* set explicitly, so a sole holder does not extend the lifetime */
@@ -269,10 +271,10 @@ struct conf {
     struct conf_words hook; /* program and arguments; count 0: none */
     uint32_t hook_id;       /* name_id() of the hook's path, as the engine gets no `words` */
     bool hook_is_cloud;     /* the hook is vipgossip-cloud */
+    bool hook_is_custom;    /* the hook is not named like one that vipgossip ships */
     bool webhook_is_hook;   /* stands in for the shipped script, so it gets the hook's events */
     bool has_hook_timeout;  /* set explicitly, so it also ends a container's notify script */
-    bool may_promote;       /* the old container had nopreempt, and has a notify script */
-    bool heeds_promoter;    /* it had nopreempt, which applies again beside such a node */
+    bool had_nopreempt; /* the old container did, so a delay does not override a peer's script */
     uint64_t hook_timeout_ns;
     struct conf_words webhook; /* the URL, also if it comes from the file; count 0: none */
     char webhook_file[CONF_PATH_MAX + 1];

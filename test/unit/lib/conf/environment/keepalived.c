@@ -6,6 +6,7 @@
 #include "common/span.h"
 #include "conf/environment.h"
 #include "conf/key.h"
+#include "conf/stay.h"
 #include "text/buffer.h"
 
 #include <stdio.h>
@@ -237,23 +238,23 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
     static const char script[] = "KEEPALIVED_NOTIFY=/bin/echo";
     static const struct {
         const char *variables[2];
-        uint64_t delay_ns;
+        enum conf_stay stay;
         uint64_t tolerance_ms;
     } cases[] = {
-        {{script}, DELAY_NEVER_NS, 2800},
-        {{nullptr}, 15 * NS_PER_S, 0},
-        {{"KEEPALIVED_NOTIFY=/container/service/keepalived/assets/notify.sh"}, 15 * NS_PER_S, 0},
-        {{"KEEPALIVED_NOTIFY=/nowhere"}, 15 * NS_PER_S, 0},
-        {{script, "KEEPALIVED_STATE=MASTER"}, 15 * NS_PER_S, 2800},
-        {{script, "KEEPALIVED_ADVERT_INT=2"}, DELAY_NEVER_NS, 5800},
-        {{script, "KEEPALIVED_ADVERT_INT=99999999999"}, DELAY_NEVER_NS, 10000},
-        {{script, "VIPGOSSIP_PREEMPT=yes"}, 15 * NS_PER_S, 2800},
-        {{script, "VIPGOSSIP_PREEMPT=no"}, 0, 2800},
-        {{script, "VIPGOSSIP_PREEMPT_DELAY=1s"}, NS_PER_S, 2800},
-        {{script, "VIPGOSSIP_PAUSE_TOLERANCE=140ms"}, DELAY_NEVER_NS, 140},
-        {{script, "VIPGOSSIP_INTERVAL=1s"}, DELAY_NEVER_NS, 2000},
-        {{script, "VIPGOSSIP_INTERVAL=5s"}, DELAY_NEVER_NS, 0},
-        {{script, "VIPGOSSIP_MODE=quorum"}, DELAY_NEVER_NS, 0},
+        {{script}, CONF_STAY_NOTIFY, 2800},
+        {{nullptr}, CONF_STAY_PEER, 0},
+        {{"KEEPALIVED_NOTIFY=/container/service/keepalived/assets/notify.sh"}, CONF_STAY_PEER, 0},
+        {{"KEEPALIVED_NOTIFY=/nowhere"}, CONF_STAY_PEER, 0},
+        {{script, "KEEPALIVED_STATE=MASTER"}, CONF_STAY_NO, 2800},
+        {{script, "KEEPALIVED_ADVERT_INT=2"}, CONF_STAY_NOTIFY, 5800},
+        {{script, "KEEPALIVED_ADVERT_INT=99999999999"}, CONF_STAY_NOTIFY, 10000},
+        {{script, "VIPGOSSIP_PREEMPT=yes"}, CONF_STAY_NO, 2800},
+        {{script, "VIPGOSSIP_PREEMPT=no"}, CONF_STAY_NO, 2800},
+        {{script, "VIPGOSSIP_PREEMPT_DELAY=1s"}, CONF_STAY_PEER, 2800},
+        {{script, "VIPGOSSIP_PAUSE_TOLERANCE=140ms"}, CONF_STAY_NOTIFY, 140},
+        {{script, "VIPGOSSIP_INTERVAL=1s"}, CONF_STAY_NOTIFY, 2000},
+        {{script, "VIPGOSSIP_INTERVAL=5s"}, CONF_STAY_NOTIFY, 0},
+        {{script, "VIPGOSSIP_MODE=quorum"}, CONF_STAY_NOTIFY, 0},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -261,8 +262,8 @@ static void test_a_script_that_runs_keeps_the_old_images_timing_unless_overridde
             (const char *const[]){"KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2 10.0.0.3",
                                   "VIPGOSSIP_KEY=" KEY, "KEEPALIVED_VIRTUAL_IPS=10.0.0.9",
                                   cases[i].variables[0], cases[i].variables[1], nullptr});
-        assert_int_equal(conf.vips[0].preempt_delay_ns, cases[i].delay_ns);
-        assert_int_equal(conf.may_promote, cases[i].delay_ns == DELAY_NEVER_NS);
+        assert_int_equal(conf_vip_stay(&conf, 0), cases[i].stay);
+        assert_int_equal(conf_may_promote(&conf), cases[i].stay == CONF_STAY_NOTIFY);
         assert_int_equal(conf.pause_tolerance_ns, cases[i].tolerance_ms * NS_PER_MS);
     }
 }
@@ -276,7 +277,7 @@ static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(v
         read_good_environment((const char *const[]){
             "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2", "VIPGOSSIP_KEY=" KEY,
             "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", more[i], nullptr});
-        assert_int_equal(conf.heeds_promoter, i < 2);
+        assert_int_equal(conf_vip_stay(&conf, 0), i < 2 ? CONF_STAY_PEER : CONF_STAY_NO);
     }
 }
 
@@ -289,7 +290,7 @@ static void test_a_script_changes_no_setting_that_must_match_on_all_nodes(void *
     const uint32_t hash = conf_hash(&conf);
     variables[sizeof(variables) / sizeof(variables[0]) - 2] = "KEEPALIVED_NOTIFY_SCRIPT=/bin/echo";
     read_good_environment(variables);
-    assert_int_equal(conf.vips[0].preempt_delay_ns, DELAY_NEVER_NS);
+    assert_int_equal(conf_vip_stay(&conf, 0), CONF_STAY_NOTIFY);
     assert_int_equal(conf_hash(&conf), hash);
 }
 

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: MIT
+/*
+ * stay: when does a node leave a VIP to a healthy holder that it outranks? [SPEC R53]
+ *
+ * A script, a hook or a role check suggests that the holder has data that a returning node lacks.
+ * None of the answers is part of the configuration's hash, so they may differ between nodes.
+ */
+#pragma once
+
+#include "conf/conf.h"
+
+/* Why a VIP stays on a holder of lower priority. */
+enum conf_stay : uint8_t {
+    CONF_STAY_NO, /* it returns, or else `preempt` is off */
+    CONF_STAY_NOTIFY,
+    CONF_STAY_HOOK,
+    CONF_STAY_ROLE,
+    CONF_STAY_PEER, /* only while a live peer says that it may promote a database */
+};
+
+/* Returns the answer for the VIP's group. */
+enum conf_stay conf_vip_stay(const struct conf *conf, unsigned vip);
+/* Returns true if a notify script or the hook makes some VIP stay. */
+bool conf_may_promote(const struct conf *conf);
+/* Returns true if `spread` or `preempt_equal` asks for moves between nodes of equal priority. */
+bool conf_vip_moves_among_equals(const struct conf *conf, unsigned vip);

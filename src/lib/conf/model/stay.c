@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: MIT
+#include "conf/stay.h"
+
+#include "common/bits.h"
+#include "conf/query.h"
+
+/* What the VIPs of one group and their checks say. */
+struct traits {
+    bool has_notify;
+    bool has_role;      /* other than a container's, which any number of nodes may have */
+    bool is_pooled;     /* a pool address follows its containers */
+    bool says_preempt;  /* preempt = true */
+    bool says_equal;    /* preempt_equal = true */
+    bool has_delay;     /* a preempt_delay that ends */
+    bool has_attractor; /* a positive weight, whose only use is to preempt */
+};
+
+static struct traits find_traits(const struct conf *conf, unsigned vip)
+{
+    const uint32_t group = conf_vip_group(conf, vip);
+    struct traits ret = {};
+
+    EACH_BIT (index, group) {
+        const struct conf_vip *one = &conf->vips[index];
+
+        ret.has_notify |= one->notify_count > 0;
+        ret.is_pooled |= one->pool != 0;
+        ret.says_preempt |= one->has_preempt && one->preempt;
+        ret.says_equal |= one->has_preempt_equal && one->preempt_equal;
+        ret.has_delay |= one->has_preempt_delay && one->preempt_delay_ns != DELAY_NEVER_NS;
+    }
+    EACH_BIT (index, conf_checks(conf)) {
+        const struct conf_check *check = &conf->checks[index];
+
+        if ((conf_check_vips(conf, check) & group) != 0) {
+            ret.has_role |= check->role && check->kind != CONF_CHECK_CONTAINER;
+            ret.has_attractor |= check->weight > 0;
+        }
+    }
+    return ret;
+}
+
+/* Returns the answer regardless of the other VIPs. */
+static enum conf_stay find_stay(const struct conf *conf, unsigned vip)
+{
+    const struct traits traits = find_traits(conf, vip);
+
+    if (!conf->vips[vip].preempt || traits.says_preempt || traits.has_attractor || traits.is_pooled)
+        return CONF_STAY_NO;
+    if (traits.has_delay)
+        return conf->had_nopreempt ? CONF_STAY_PEER : CONF_STAY_NO;
+    if (traits.has_notify)
+        return CONF_STAY_NOTIFY;
+    if (conf->hook_is_custom)
+        return CONF_STAY_HOOK;
+    return traits.has_role ? CONF_STAY_ROLE : CONF_STAY_PEER;
+}
+
+bool conf_may_promote(const struct conf *conf)
+{
+    EACH_BIT (vip, conf_vips(conf)) {
+        const enum conf_stay stay = find_stay(conf, vip);
+
+        if (stay == CONF_STAY_NOTIFY || stay == CONF_STAY_HOOK)
+            return true;
+    }
+    return false;
+}
+
+/* Only the replica may have the script that promotes it. A peer does not say which VIP its script
+ * is for, so a node that has such a script itself assumes that the peer has the same. */
+enum conf_stay conf_vip_stay(const struct conf *conf, unsigned vip)
+{
+    const enum conf_stay stay = find_stay(conf, vip);
+
+    return stay == CONF_STAY_PEER && conf_may_promote(conf) ? CONF_STAY_NO : stay;
+}
+
+bool conf_vip_moves_among_equals(const struct conf *conf, unsigned vip)
+{
+    return conf->spread || find_traits(conf, vip).says_equal;
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: MIT
+/* Which configurations leave a VIP on its holder, and which ask for a move. */
+#include "conf_support.h"
+
+#include "common/array.h"
+#include "conf/hash.h"
+#include "conf/stay.h"
+
+/* GOOD has the plain VIP "v". This adds a second one. */
+#define WITH(keys, top) GOOD "vip w { address = 192.168.4.4 " keys " }\n" top "\n"
+#define NOTIFY          "notify master { exec = \"/bin/promote\" } "
+#define CHECK(keys)     "check c { tcp = \"127.0.0.1:1\" vip = w " keys " }"
+#define HOOK(name)      "hook = \"/usr/local/bin/" name "\""
+
+static struct conf conf;
+
+static void test_a_script_a_hook_or_a_role_keeps_a_vip_unless_a_move_is_asked_for(void **)
+{
+    static const struct {
+        const char *text;
+        enum conf_stay plain;
+        enum conf_stay second;
+    } cases[] = {
+        {WITH("", ""), CONF_STAY_PEER, CONF_STAY_PEER},
+        {WITH(NOTIFY, ""), CONF_STAY_NO, CONF_STAY_NOTIFY},
+        {WITH(NOTIFY, CHECK("weight = -50")), CONF_STAY_NO, CONF_STAY_NOTIFY},
+        {WITH(NOTIFY "preempt_delay = never", ""), CONF_STAY_NO, CONF_STAY_NOTIFY},
+        {WITH(NOTIFY "preempt = true", ""), CONF_STAY_PEER, CONF_STAY_NO},
+        {WITH(NOTIFY "preempt_delay = 0s", ""), CONF_STAY_PEER, CONF_STAY_NO},
+        {WITH(NOTIFY, CHECK("weight = 50")), CONF_STAY_PEER, CONF_STAY_NO},
+        {WITH("", CHECK("role = yes")), CONF_STAY_PEER, CONF_STAY_ROLE},
+        {WITH("", "check c { container = web role = yes }"), CONF_STAY_PEER, CONF_STAY_PEER},
+        {WITH("", HOOK("log")), CONF_STAY_HOOK, CONF_STAY_HOOK},
+        {WITH("preempt = true", HOOK("log")), CONF_STAY_HOOK, CONF_STAY_NO},
+        {WITH("", HOOK("move-address")), CONF_STAY_PEER, CONF_STAY_PEER},
+        {WITH("", HOOK("uptime-kuma")), CONF_STAY_PEER, CONF_STAY_PEER},
+        {WITH("", HOOK("webhook")), CONF_STAY_PEER, CONF_STAY_PEER},
+        {WITH("", HOOK("vipgossip-cloud")), CONF_STAY_PEER, CONF_STAY_PEER},
+        {WITH("group = g", "vip x { address = 192.168.4.5 group = g " NOTIFY "}"), CONF_STAY_NO,
+         CONF_STAY_NOTIFY},
+        {WITH(NOTIFY "group = g", "vip x { address = 192.168.4.5 group = g preempt = true }"),
+         CONF_STAY_PEER, CONF_STAY_NO},
+    };
+
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        read_good(cases[i].text, &conf);
+        if (conf_vip_stay(&conf, 0) != cases[i].plain ||
+            conf_vip_stay(&conf, 1) != cases[i].second) {
+            fail_msg("%s", cases[i].text);
+        }
+        assert_int_equal(conf_may_promote(&conf), cases[i].plain != CONF_STAY_PEER);
+    }
+}
+
+static void test_only_spread_or_preempt_equal_asks_for_moves_among_equals(void **)
+{
+    read_good(WITH("preempt_equal = true", ""), &conf);
+    assert_false(conf_vip_moves_among_equals(&conf, 0));
+    assert_true(conf_vip_moves_among_equals(&conf, 1));
+    read_good(WITH("preempt = true", ""), &conf);
+    assert_false(conf_vip_moves_among_equals(&conf, 1));
+    read_good(WITH("", "spread = true"), &conf);
+    assert_true(conf_vip_moves_among_equals(&conf, 1));
+}
+
+/* Otherwise nodes would report different configurations while the line is added. */
+static void test_asking_for_failback_does_not_change_the_hash(void **)
+{
+    read_good(WITH(NOTIFY, ""), &conf);
+    const uint32_t hash = conf_hash(&conf);
+
+    read_good(WITH(NOTIFY "preempt = true preempt_equal = true", ""), &conf);
+    assert_int_equal(conf_hash(&conf), hash);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_script_a_hook_or_a_role_keeps_a_vip_unless_a_move_is_asked_for),
+        cmocka_unit_test(test_only_spread_or_preempt_equal_asks_for_moves_among_equals),
+        cmocka_unit_test(test_asking_for_failback_does_not_change_the_hash),
+    };
+
+    return cmocka_run_group_tests(tests, directory_enter, directory_leave);
+}

@@ -133,6 +133,24 @@ def parking(ns):
     return devices, rules
 
 
+def add_client_container(host: netns.Netns) -> netns.Netns:
+    """Returns a container on that host, which connects out with Docker's masquerading. The caller
+    removes it."""
+    container = netns.Netns(f"{host.name}-app")
+    host.ip(f"link add app type veth peer name eth0 netns {container.name}", "link set app up",
+            "addr add 172.19.0.1/16 dev app", "addr add fd19::1/64 dev app nodad")
+    container.sysctl(net__ipv6__conf__eth0__accept_dad=0)
+    container.ip("link set lo up", "link set eth0 up", "addr add 172.19.0.2/16 dev eth0",
+                 "addr add fd19::2/64 dev eth0 nodad", "route add default via 172.19.0.1",
+                 "route add default via fd19::1")
+    host.sysctl(net__ipv4__ip_forward=1, net__ipv6__conf__all__forwarding=1)
+    for family, source in (("ip", "172.19.0.2"), ("ip6", "fd19::2")):
+        host.run("nft", "-f", "-", stdin=f"""table {family} app {{ chain post {{
+            type nat hook postrouting priority 100;
+            {family} saddr {source} oifname "eth0" masquerade; }}; }}""")
+    return container
+
+
 class Moves:
     """Running daemons n1..nN, each beside a server; n1 holds the VIP, whose options are `web`."""
 

@@ -130,6 +130,8 @@ struct preserved {
     bool adopts;       /* an earlier run may have left connections; no report has come yet */
     bool is_due;       /* send the next order even if it is unchanged */
     bool owes_list;    /* no successor at release: send the connection list later */
+    bool may_have_had; /* this host may have had the VIP, perhaps under an earlier daemon */
+    bool has_moved;    /* this daemon has passed the VIP to a known successor */
     uint8_t move;      /* number of releases */
     uint8_t successor; /* the node that gets the connection list, or NODE_NONE */
     uint16_t count;    /* number of connections served, or PRESERVED_UNKNOWN */

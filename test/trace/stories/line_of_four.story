@@ -28,15 +28,15 @@ at 33s holders
 [25155.274] B vip0 holder A -> B: the holder stopped responding
 [25155.353] C vip0 holder A -> B: the holder stopped responding
 [25155.619] D vip0 holder A -> B: the holder stopped responding
-[28000.553] A vip0 holder - -> B: heartbeat received
-[28018.219] A vip0 standby -> claiming (B): this node outranks the holder
-[28018.313] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[28018.373] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[28018.593] A vip0 claiming -> holding (B): this node outranks the holder
-[28018.593] A vip0 holder B -> A: the holder handed the VIP over
-[28018.755] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[28018.880] C vip0 holder B -> A: the holder handed the VIP over
-[28019.062] D vip0 holder B -> A: the holder handed the VIP over
-[32173.984] C vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
-[32467.106] D vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
+[28000.508] A vip0 holder - -> B: heartbeat received
+[28018.324] A vip0 standby -> claiming (B): this node outranks the holder
+[28018.662] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[28018.722] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[28019.084] A vip0 claiming -> holding (B): this node outranks the holder
+[28019.084] A vip0 holder B -> A: the holder handed the VIP over
+[28019.190] B vip0 holder B -> A: a higher-ranked node claims the VIP
+[28019.406] C vip0 holder B -> A: the holder handed the VIP over
+[28019.749] D vip0 holder B -> A: the holder handed the VIP over
+[32059.682] C vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
+[32817.761] D vip0 unknown -> unverified (A): the holder does not reply to probes of the VIP
 = vip0: A

@@ -21,19 +21,19 @@ at 16s gap
 [12071.106] B vip0 standby -> standby (A): the former holder's kernel may have the address
 [12071.241] C vip0 standby -> standby (A): the former holder's kernel may have the address
 [12180.070] B vip0 standby -> claiming (A): the holder stopped responding
-[12180.522] B vip0 claiming -> holding (A): the holder stopped responding
-[12180.522] B vip0 holder A -> B: the holder stopped responding
-[12180.612] C vip0 holder A -> B: the holder stopped responding
+[12180.356] B vip0 claiming -> holding (A): the holder stopped responding
+[12180.356] B vip0 holder A -> B: the holder stopped responding
+[12180.641] C vip0 holder A -> B: the holder stopped responding
 [13500.000] A vip0 holding -> releasing: this node stalled and missed its own deadline
 [13500.000] A vip0 holder A -> B: this node stalled and missed its own deadline
 [13500.060] A vip0 releasing -> standby: this node stalled and missed its own deadline
-[13500.270] A vip0 standby -> claiming (B): this node outranks the holder
-[13506.064] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[13506.124] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[13506.413] A vip0 claiming -> holding (B): this node outranks the holder
-[13506.413] A vip0 holder B -> A: the holder handed the VIP over
-[13506.646] B vip0 holder B -> A: a higher-ranked node claims the VIP
-[13506.674] C vip0 holder B -> A: the holder handed the VIP over
+[13500.423] A vip0 standby -> claiming (B): this node outranks the holder
+[13506.216] B vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[13506.276] B vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[13506.567] A vip0 claiming -> holding (B): this node outranks the holder
+[13506.567] A vip0 holder B -> A: the holder handed the VIP over
+[13506.753] C vip0 holder B -> A: the holder handed the VIP over
+[13506.828] B vip0 holder B -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 79.266 ms at most
+= no holder for 79.099 ms at most

@@ -45,9 +45,9 @@ at 18s gap
 [12091.669] A vip0 holding -> releasing: the quorum was lost
 [12091.729] A vip0 releasing -> standby: the quorum was lost
 [12091.729] A vip0 standby -> claiming: the VIP had no holder
-[12152.515] C vip0 claiming -> holding (A): the holder stopped responding
-[12152.515] C vip0 holder A -> C: the holder stopped responding
-[12152.576] D vip0 holder A -> C: the holder stopped responding
+[12152.347] C vip0 claiming -> holding (A): the holder stopped responding
+[12152.347] C vip0 holder A -> C: the holder stopped responding
+[12152.496] D vip0 holder A -> C: the holder stopped responding
 [12167.858] E vip0 holder A -> C: the holder stopped responding
 [12241.729] A vip0 claiming -> standby: no majority voted for this node
 [12241.856] B vip0 standby -> claiming (A): the VIP had no holder
@@ -56,19 +56,21 @@ at 18s gap
 [12492.099] A vip0 holder A -> -: no majority voted for this node
 = vip0: C
 = two holders for 0.000 ms
-= no holder for 60.786 ms at most
+= no holder for 60.618 ms at most
 # the partition has healed
-[15042.448] A vip0 standby -> claiming: the VIP had no holder
-[15042.561] A vip0 holder - -> C: the VIP had no holder
-[15042.663] B vip0 holder - -> C: the VIP had no holder
-[15047.899] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
-[15047.959] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
-[15048.377] A vip0 claiming -> holding (C): the VIP had no holder
-[15048.377] A vip0 holder C -> A: the holder handed the VIP over
-[15048.428] C vip0 holder C -> A: a higher-ranked node claims the VIP
-[15048.458] B vip0 holder C -> A: the holder handed the VIP over
-[15048.674] D vip0 holder C -> A: the holder handed the VIP over
-[15048.704] E vip0 holder C -> A: the holder handed the VIP over
+[15042.442] A vip0 standby -> claiming: this node outranks the holder
+[15042.442] A vip0 holder - -> C: the VIP had no holder
+[15042.487] B vip0 standby -> claiming: the VIP had no holder
+[15042.631] B vip0 claiming -> standby: another node is elected
+[15042.722] B vip0 holder - -> C: the VIP had no holder
+[15048.080] C vip0 holding -> releasing (A): a higher-ranked node claims the VIP
+[15048.140] C vip0 releasing -> standby (A): a higher-ranked node claims the VIP
+[15048.330] A vip0 claiming -> holding (C): this node outranks the holder
+[15048.330] A vip0 holder C -> A: the holder handed the VIP over
+[15048.389] B vip0 holder C -> A: the holder handed the VIP over
+[15048.505] E vip0 holder C -> A: the holder handed the VIP over
+[15048.521] D vip0 holder C -> A: the holder handed the VIP over
+[15048.667] C vip0 holder C -> A: a higher-ranked node claims the VIP
 = vip0: A
 = two holders for 0.000 ms
-= no holder for 60.786 ms at most
+= no holder for 60.618 ms at most

@@ -19,7 +19,7 @@ struct preserve_order {
     uint8_t successor; /* the node that forwards or resets the connections, or NODE_NONE */
     uint8_t standby;   /* the node that resets the clients if this one dies, or NODE_NONE */
     uint64_t others;   /* bitmask of nodes to which the holder may keep forwarding */
-    /* Another node holds a VIP with `tickle`, and resets the clients that this one had. */
+    /* Another node holds the VIP, and this host may have connections left from holding it. */
     bool is_superseded;
     struct mono until; /* when serving ends */
     /* If `move` has changed: the addresses stay until then at most, while the handover is

@@ -4,6 +4,7 @@
 #include "base/listing.h"
 #include "preserve/former.h"
 #include "preserve/holder.h"
+#include "preserve/leftovers.h"
 
 #include "common/fd.h"
 #include "common/name.h"
@@ -164,6 +165,7 @@ static void list_connections(struct preserve_context *context, uint32_t vips, bo
 
         state->list_ns = CLOCK_NEVER_NS;
         flows_sort(found);
+        leftovers_on_listed(state, found);
         if (result < 0) {
             preserve_fail(state, result);
             former_end(state);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /*
- * Without keep_connections every move is plain [SPEC R70, C8].
+ * Without keep_connections every move is plain [SPEC R70, C8, C9].
  */
 #include "core_kept_support.h"
 
@@ -88,6 +88,38 @@ static void test_a_service_that_needs_the_vip_ends_the_serving_at_once(void **)
     free(core);
 }
 
+static void test_a_node_that_starts_is_superseded_only_by_another_holder(void **)
+{
+    const struct core_config config = keeping(0, false);
+    struct core *core = serve_core(&config);
+    assert_false(core->preserved[0].last_order.is_superseded);
+    hear_peer(core, 1, VIP_HOLDING, 0);
+    assert_true(ordered().is_superseded);
+    free(core);
+}
+
+static void test_a_release_without_a_successor_waits_for_the_next_holder(void **)
+{
+    struct core *core = default_holder(false);
+    step(core, 0, (struct event){.type = EVENT_LINK, .link = {.up = false}});
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    assert_true(!ordered().is_superseded && ordered().move == 0);
+    hear_peer(core, 1, VIP_HOLDING, 0);
+    assert_true(ordered().is_superseded);
+    assert_int_equal(ordered().successor, NODE_NONE);
+    free(core);
+}
+
+static void test_a_stop_waits_until_local_clients_are_reset(void **)
+{
+    struct core *core = holder_with(keeping(0, false));
+    hear_peer(core, 1, VIP_STANDBY, 0);
+    step(core, 0, (struct event){.type = EVENT_STOP});
+    assert_true(release_order().is_last);
+    assert_int_equal(release_order().successor, NODE_NONE);
+    free(core);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -97,6 +129,9 @@ int main(void)
         cmocka_unit_test(test_a_drain_keeps_connections_for_the_time_that_is_set),
         cmocka_unit_test(test_a_reload_that_removes_the_setting_ends_the_serving),
         cmocka_unit_test(test_a_service_that_needs_the_vip_ends_the_serving_at_once),
+        cmocka_unit_test(test_a_node_that_starts_is_superseded_only_by_another_holder),
+        cmocka_unit_test(test_a_release_without_a_successor_waits_for_the_next_holder),
+        cmocka_unit_test(test_a_stop_waits_until_local_clients_are_reset),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -12,7 +12,8 @@ vg_library(core
           quorum/tally.c quorum/voter.c
           detection/probes.c detection/reach.c detection/suspicion.c
           election/delay.c election/dissent.c election/election.c election/group.c
-          election/recovery.c election/shared_failure.c election/spread.c election/take.c
+          election/primaries.c election/recovery.c election/shared_failure.c election/spread.c
+          election/take.c
           health/health.c health/swarm.c health/tenancy.c
           membership/gossip.c membership/incarnation.c membership/macs.c membership/members.c
           membership/records.c

@@ -58,6 +58,7 @@
  *
  * election/: which node should hold a VIP
  *   delay           whether this node may claim or preempt yet, and why not
+ *   primaries       notices several primaries, and waits for the holder's restart
  *   dissent         whether this node has the same addresses for a VIP as the cluster
  *   take            VIPs that an operator has moved to a node
  *   spread          shares the VIPs evenly among equal nodes
@@ -96,6 +97,7 @@
 #include "dispatch.h"
 #include "election/delay.h"
 #include "election/dissent.h"
+#include "election/primaries.h"
 #include "election/recovery.h"
 #include "election/shared_failure.h"
 #include "election/spread.h"
@@ -216,6 +218,7 @@ static struct mono other_deadline(const struct core *core)
     deadline = mono_min(deadline, shared_failure_deadline(core));
     deadline = mono_min(deadline, recovery_deadline(core));
     deadline = mono_min(deadline, delay_deadline(core));
+    deadline = mono_min(deadline, primaries_deadline(core));
     deadline = mono_min(deadline, verify_deadline(core));
     deadline = mono_min(deadline, linkprobe_deadline(core));
     deadline = mono_min(deadline, leftover_deadline(core));
@@ -326,6 +329,7 @@ static void run_arbiters(struct core *core, bool timer)
         dissent_step(core);
         tenancy_step(core);
         take_step(core);
+        primaries_step(core);
         delay_step(core);
         own_compose(core);
         if (recovery_step(core))

@@ -12,6 +12,7 @@
 #include "detection/suspicion.h"
 #include "election/delay.h"
 #include "election/dissent.h"
+#include "election/primaries.h"
 #include "election/recovery.h"
 #include "election/take.h"
 #include "health/health.h"
@@ -111,6 +112,7 @@ void core_reconfigure(struct core *core, const struct core_config *config,
     dissent_reload(core, reload);
     take_reload(core, reload);
     delay_reload(core, reload);
+    primaries_reload(core, reload);
     voter_configure(core);
     lease_reload(core, reload);
     vip_reload(core, reload);

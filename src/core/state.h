@@ -123,6 +123,7 @@ struct core {
 
     /* Written by: election */
     struct delay delays[VIPS_MAX];
+    struct primaries primaries[VIPS_MAX];
     struct dissent dissents[VIPS_MAX];
     struct take takes[VIPS_MAX];
     struct recovery recoveries[VIPS_MAX];

@@ -176,6 +176,8 @@ static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint
         return CAUSE_UNHEALTHY;
     if (awaits_startup(entry))
         return CAUSE_STARTUP_DELAY;
+    if (entry->delay.kind == DELAY_RESTART)
+        return CAUSE_NOT_READY;
     /* A node that reports itself ready has its container or role, and lacks only the votes. */
     if (entry->ready != VIP_READY_NO && !tenancy_competes(entry, tenancy_owner(core, vip, 0)))
         return CAUSE_NOT_READY;

@@ -7,6 +7,7 @@
 #include "election/delay.h"
 #include "election/election.h"
 #include "election/group.h"
+#include "election/primaries.h"
 #include "health/health.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
@@ -242,6 +243,13 @@ static bool would_get_votes(const struct core *core, uint8_t vip, uint8_t node, 
             voters &= ~BIT(voter);
     }
     return electorate_is_majority(core, voters);
+}
+
+struct primaries_view core_view_primaries(const struct core *core, uint8_t vip, struct mono now)
+{
+    ASSERT(vip < core->config.vip_count);
+    const uint64_t nodes = primaries_find(core, vip);
+    return (struct primaries_view){nodes, nodes != 0 && primaries_have_lasted(core, vip, now)};
 }
 
 struct standby_view core_view_standbys(const struct core *core, uint8_t vip)

@@ -568,7 +568,7 @@ UNITS = QUORUM_UNITS | {
         "a recovery starts no delay": {"core/health/health.c": [(
             "return HEALTH_RECOVERED;", "return HEALTH_NONE;")]},
         "a delay holds back a failover by weight": {"core/election/delay.c": [(
-            "|| has_lost_by_weight(", "|| 0 * has_lost_by_weight(")]},
+            "  has_lost_by_weight(", "  0 * has_lost_by_weight(")]},
         "a weight overrides the delay never": {"core/election/delay.c": [(
             " || core->config.vips[vip].preempt_delay_ns >= DELAY_NEVER_NS", "")]},
     },

@@ -5,14 +5,15 @@
  *
  *   kind       ends                                            unless
  *   BOOTED     startup_delay after a boot                      an operator wants the VIP here
+ *   RESTART    15 s after the holder has left (primaries.c)    the same
  *   STARTED    startup_delay + preempt_delay after any start   the holder has lost by a weight
  *   PREEMPT    preempt_delay after a return or a recovery      the same
  *   UNSTEADY   preempt_delay after the last failed run         a check has failed on the holder
  *   UNCHECKED  a minute after a boot                           the same
  *   STAYS      never, if nobody has asked for this move        a check fails on the holder alone
  *
- * Only the first keeps the node from a vacant VIP. The others choose among equals, and do not apply
- * to a take, or beside a holder that is unhealthy or drained.
+ * Only the first two keep the node from a vacant VIP. The others choose among equals, and do not
+ * apply to a take, or beside a holder that is unhealthy or drained.
  *
  * STAYS is the rule for failback. A node takes nothing from a holder of equal priority, and nothing
  * from one of lower priority that may have newer data (conf/stay.h). It is a delay rather than a
@@ -26,6 +27,7 @@
 #include "election/delay.h"
 
 #include "election/election.h"
+#include "election/primaries.h"
 #include "election/take.h"
 #include "membership/members.h"
 
@@ -217,16 +219,21 @@ struct delay_finding delay_find(const struct core *core, uint8_t vip,
         keep_later(&ret, DELAY_BOOTED, booted_ends(core, other));
     if (ret.kind != DELAY_NONE)
         return ret;
-    const struct mono joint_start = joint_start_ends(core, vip);
-    if (is_pending(core, joint_start) && !take_applies(core, vip, group))
-        return (struct delay_finding){DELAY_STARTED, VIP_READY_NO, REASON_PREFERRED_STARTS,
-                                      joint_start};
+    if (take_applies(core, vip, group))
+        return none;
+    const struct delay_finding awaits_peer[] = {
+        {DELAY_RESTART, VIP_READY_NO, REASON_SECOND_PRIMARY, primaries_wait_ends(core, vip)},
+        {DELAY_STARTED, VIP_READY_NO, REASON_PREFERRED_STARTS, joint_start_ends(core, vip)},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(awaits_peer); i++)
+        if (is_pending(core, awaits_peer[i].until))
+            return awaits_peer[i];
     EACH_BIT (other, vips)
         add_preemption_delays(core, other, &ret);
     if (!is_endless(core, &ret) && spares_holder(core, vip, group))
         keep_later(&ret, DELAY_STAYS, MONO_NEVER);
-    if (ret.kind == DELAY_NONE || take_applies(core, vip, group) ||
-        group_would_relieve(core, vip, group) || has_lost_by_weight(core, vip, group))
+    if (ret.kind == DELAY_NONE || group_would_relieve(core, vip, group) ||
+        has_lost_by_weight(core, vip, group))
         return none;
     return ret;
 }
@@ -265,7 +272,7 @@ static bool is_noticeable(const struct core *core, uint8_t vip, const struct gro
     const uint8_t self = core->config.self;
     if (finding->kind == DELAY_NONE || (config->candidates & BIT(self)) == 0 || group->lacks_role)
         return false;
-    if (finding->kind == DELAY_BOOTED)
+    if (finding->kind == DELAY_BOOTED || finding->kind == DELAY_RESTART)
         return true;
     const uint8_t holder = election_other_holder(core, vip);
     if (holder == NODE_NONE || core->draft.vips[vip].ready == VIP_READY_NO)

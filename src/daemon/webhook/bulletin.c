@@ -37,6 +37,8 @@ static const struct wording wordings[ITEM_KIND_COUNT] = {
                        "no other node, and cannot tell whether the VIPs are served"},
     [ITEM_CONNECTED] = {"connected", "hears", "hear", "the other nodes again"},
     [ITEM_SINGLE] = {"removed", "is", "are", "now the only node of its cluster"},
+    [ITEM_SEVERAL_PRIMARIES] = {"several_primaries", "has", "have", "several primaries%r"},
+    [ITEM_ONE_PRIMARY] = {"one_primary", "no longer has", "no longer have", "several primaries"},
     [ITEM_FAULT] = {"fault", "cannot be", "cannot be", "held by %n%r"},
     [ITEM_FAULT_OVER] = {"standby", "can be", "can be", "held by %n again"},
     [ITEM_CHECK_FAILED] = {"health", "fails", "fail", "on %n%r"},
@@ -60,7 +62,7 @@ static const struct wording brief_move = {"holding", "is", "are",
 
 static const char *const nouns[SUBJECT_KIND_COUNT] = {
     [SUBJECT_VIP] = "VIP",     [SUBJECT_NODE] = "node", [SUBJECT_CONTACT] = "node",
-    [SUBJECT_CHECK] = "check", [SUBJECT_FAULT] = "VIP",
+    [SUBJECT_CHECK] = "check", [SUBJECT_FAULT] = "VIP", [SUBJECT_ROLE] = "VIP",
 };
 
 struct draft {

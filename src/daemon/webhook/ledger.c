@@ -9,7 +9,7 @@
 
 static const char *const kinds[SUBJECT_KIND_COUNT] = {
     [SUBJECT_VIP] = "vip",     [SUBJECT_NODE] = "node",   [SUBJECT_CONTACT] = "contact",
-    [SUBJECT_CHECK] = "check", [SUBJECT_FAULT] = "fault",
+    [SUBJECT_CHECK] = "check", [SUBJECT_FAULT] = "fault", [SUBJECT_ROLE] = "role",
 };
 
 static const char *const conditions[CONDITION_UNKNOWN] = {

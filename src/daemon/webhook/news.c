@@ -102,6 +102,8 @@ static enum item_kind state_item(const struct topic *topic)
         [SUBJECT_CHECK] = {ITEM_CHECK_PASSES, ITEM_CHECK_FAILED, ITEM_CHECK_FAILED,
                            ITEM_CHECK_REMOVED},
         [SUBJECT_FAULT] = {ITEM_FAULT_OVER, ITEM_FAULT, ITEM_FAULT, ITEM_FAULT_OVER},
+        [SUBJECT_ROLE] = {ITEM_ONE_PRIMARY, ITEM_SEVERAL_PRIMARIES, ITEM_SEVERAL_PRIMARIES,
+                          ITEM_ONE_PRIMARY},
     };
     const bool is_unused = topic->subject.condition == CONDITION_UNUSED;
 

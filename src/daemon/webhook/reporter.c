@@ -55,7 +55,7 @@ const char *reporter_of(const struct topic *topic, const struct ipc_situation *n
 {
     if (now->is_last != 0)
         return now->self;
-    if (topic_is_vip(topic))
+    if (topic_is_vip(topic) || topic->subject.kind == SUBJECT_ROLE)
         return reporter_of_vip(topic, now);
     return topic->subject.kind == SUBJECT_NODE ? reporter_of_nodes(now) : now->self;
 }

@@ -56,6 +56,8 @@ static uint64_t onset_ns(const struct news *news, const struct topic *topic,
     if (topic->seen == CONDITION_DOWN)
         return topic->seen_ns +
                span_max(topic->is_flapping ? LONG_OUTAGE_NS : SETTLE_NS, patience_ns);
+    if (topic->subject.kind == SUBJECT_ROLE)
+        return topic->seen_ns; /* the engine has waited already */
     if (topic_is_local_failure(topic))
         return topic->seen_ns + span_max(LOCAL_FAILURE_NS, patience_ns);
     return span_max(lasted_ns, span_min(news->arrival_ns + WARM_UP_NS, lasted_ns + WARM_UP_MAX_NS));
@@ -93,6 +95,8 @@ static struct plan plan_end(const struct news *news, const struct topic *topic,
 
     if (topic->subject.kind == SUBJECT_NODE && has_troubled_vip(news))
         delay_ns = SETTLE_MAX_NS; /* the VIP's end may follow, and share the message */
+    if (topic->subject.kind == SUBJECT_ROLE)
+        delay_ns = SETTLE_MAX_NS; /* the second primary's daemon may only be restarting */
     const uint64_t due_ns = span_min(topic->changed_ns + delay_ns, topic->seen_ns + SETTLE_MAX_NS);
 
     return (struct plan){STORY_END, due_ns - skew_ns(reporter, now), reporter};

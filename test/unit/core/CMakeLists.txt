@@ -33,7 +33,7 @@ vg_units(
   conflicts/leftover.c conflicts/linkprobe.c conflicts/linkprobe_isolation.c
   detection/probes_failover.c detection/reach.c
   discovery/absence.c discovery/discovery_new_address.c
-  election/delay.c election/delay_failback.c
+  election/delay.c election/delay_failback.c election/primaries.c
   election/dissent.c election/election_service.c election/group.c election/group_drain.c
   election/group_part.c election/shared_failure.c election/spread.c election/spread_group.c
   election/take.c

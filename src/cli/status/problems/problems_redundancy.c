@@ -233,6 +233,21 @@ static void judge_checks(const struct view *view, const struct snapshot_vip *vip
                     advice_apply(view->facts, ADVICE_EACH).text);
 }
 
+/* The remedy names no node to demote: after a reboot, the holder may be the one with old data. */
+static void judge_primaries(const struct view *view, const struct snapshot_vip *vip)
+{
+    if (vip->primaries.count == 0)
+        return;
+    problems_add(view, WARNING("role_on_several"),
+                 "VIP %s has several primaries: its role check passes on %s", vip->name,
+                 problems_join_names(&vip->primaries).text);
+    problems_remedy(view,
+                    "find the node with the current data, and demote the others before you restart "
+                    "anything. If several nodes may have this role, as replicas do, "
+                    "set " SETTING("preempt = true")
+                    " for the VIP on every node");
+}
+
 static void judge_network(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *address = snapshot_entry(&view->facts->lost_networks, vip->name).text;
@@ -283,6 +298,7 @@ void problems_find_weakness(const struct view *view)
     const struct snapshot *facts = view->facts;
     const struct snapshot_list *missing = &facts->missing_interfaces;
 
+    problems_each_vip(view, judge_primaries);
     problems_each_vip(view, judge_checks);
     problems_each_vip(view, judge_network);
     problems_each_vip(view, judge_placement);

@@ -80,3 +80,10 @@ bool conf_vip_moves_among_equals(const struct conf *conf, unsigned vip)
 {
     return conf->spread || find_traits(conf, vip).says_equal;
 }
+
+bool conf_vip_has_one_primary(const struct conf *conf, unsigned vip)
+{
+    const struct traits traits = find_traits(conf, vip);
+
+    return traits.has_role && !traits.is_pooled && !traits.says_preempt;
+}

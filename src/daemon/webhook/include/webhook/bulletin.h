@@ -24,6 +24,8 @@ enum item_kind {
     ITEM_ISOLATED,
     ITEM_CONNECTED,
     ITEM_SINGLE, /* ends an isolation without any contact: the other nodes were forgotten */
+    ITEM_SEVERAL_PRIMARIES,
+    ITEM_ONE_PRIMARY,
     ITEM_FAULT,
     ITEM_FAULT_OVER,
     ITEM_CHECK_FAILED,

@@ -24,3 +24,6 @@ enum conf_stay conf_vip_stay(const struct conf *conf, unsigned vip);
 bool conf_may_promote(const struct conf *conf);
 /* Returns true if `spread` or `preempt_equal` asks for moves between nodes of equal priority. */
 bool conf_vip_moves_among_equals(const struct conf *conf, unsigned vip);
+/* Returns true if the VIP's group follows a role that only one node should have. `preempt = true`
+ * says that several may, because it has no meaning otherwise [SPEC R168]. */
+bool conf_vip_has_one_primary(const struct conf *conf, unsigned vip);

@@ -87,7 +87,7 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
     X(TEXT, next) X(NUMBER, standbys) X(NUMBER, no_standby_ms) X(TEXT, stands_back) \
     X(ARRAY, delays, delay, NODES_MAX) X(NUMBER, since_ms) X(FLAG, since_is_minimum) \
     X(TEXT, reason) X(TEXT, reason_code) X(TEXT, preferred) X(TEXT, stays_for) \
-    X(OBJECT, votes, votes) X(TRUTH, sees_majority) \
+    X(LIST, primaries) X(OBJECT, votes, votes) X(TRUTH, sees_majority) \
     X(LIST, verified_by) X(LIST, unverified_by) X(LIST, cut_off) X(NUMBER, verified_ms) \
     X(NUMBER, foreign_removals) X(TEXT, answered_by) X(OBJECT, conflict, conflict) \
     X(LIST, taken_on) X(LIST, other_addresses_on) X(LIST, other_checks_on) X(LIST, unchecked_on) \

@@ -36,6 +36,7 @@ enum subject_kind : uint8_t {
     SUBJECT_CONTACT, /* this node; impaired while it hears nobody and has no verdict */
     SUBJECT_CHECK,   /* a check on this node */
     SUBJECT_FAULT,   /* a VIP that this node cannot add; listed while that lasts or flaps */
+    SUBJECT_ROLE,    /* a VIP that should have one primary; impaired while it has several */
     SUBJECT_KIND_COUNT,
 };
 
@@ -88,7 +89,7 @@ struct ipc_subject {
     char past_outage[IPC_REASON_MAX]; /* an outage that outlasted the previous run */
 };
 
-#define IPC_SUBJECTS_MAX (2 * VIPS_MAX + NODES_MAX + CHECKS_MAX)
+#define IPC_SUBJECTS_MAX (3 * VIPS_MAX + NODES_MAX + CHECKS_MAX)
 
 /* Engine to webhook process. */
 struct ipc_situation {

@@ -63,6 +63,17 @@ static void test_only_spread_or_preempt_equal_asks_for_moves_among_equals(void *
     assert_true(conf_vip_moves_among_equals(&conf, 1));
 }
 
+static void test_a_role_belongs_on_one_node_unless_preempt_is_true(void **)
+{
+    read_good(WITH("preempt = false", CHECK("role = yes")), &conf);
+    assert_false(conf_vip_has_one_primary(&conf, 0));
+    assert_true(conf_vip_has_one_primary(&conf, 1));
+    read_good(WITH("preempt = true", CHECK("role = yes")), &conf);
+    assert_false(conf_vip_has_one_primary(&conf, 1));
+    read_good(WITH("", "check c { container = web role = yes }"), &conf);
+    assert_false(conf_vip_has_one_primary(&conf, 1));
+}
+
 /* Otherwise nodes would report different configurations while the line is added. */
 static void test_asking_for_failback_does_not_change_the_hash(void **)
 {
@@ -78,6 +89,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_script_a_hook_or_a_role_keeps_a_vip_unless_a_move_is_asked_for),
         cmocka_unit_test(test_only_spread_or_preempt_equal_asks_for_moves_among_equals),
+        cmocka_unit_test(test_a_role_belongs_on_one_node_unless_preempt_is_true),
         cmocka_unit_test(test_asking_for_failback_does_not_change_the_hash),
     };
 

@@ -73,6 +73,31 @@ def test_losing_the_role_resets_a_client_that_only_waits(make_cluster, successor
             client.recv(1)
 
 
+@pytest.mark.parametrize("fault", ["missing", "not executable", "interpreted", "socket is off"])
+def test_a_role_check_that_cannot_run_is_a_warning(make_cluster, fault):
+    cluster = make_cluster(2)
+    script = cluster["n2"].directory / "is-primary"
+    check = {"exec": [str(script)], "role": True, "interval": "200ms", "timeout": "5s"}
+    broken = {"interpreted": {"exec": ["/usr/bin/python3", str(script)]},
+              "socket is off": {"user": "nobody"}}.get(fault, {})
+    if fault in ("not executable", "socket is off"):
+        script.write_text("#!/bin/sh\nexit 1\n")
+        script.chmod(0o644 if fault == "not executable" else 0o755)
+    for name, keys in ("n1", {"exec": ["/bin/true"]}), ("n2", broken):
+        cluster[name].write_config({**cluster.config, "check": {"primary": {**check, **keys}}})
+    cluster.start().settle("n1")
+    cluster.wait_until(lambda: cluster["n2"].status()["problem_codes"] == ["check_failed"],
+                       "n2 warns")
+    assert cluster["n2"].tool("status").returncode == 1
+    assert "the check cannot run" in cluster["n2"].status()["problem_remedies"][0]
+
+    script.write_text("#!/bin/sh\nexit 1\n")
+    script.chmod(0o755)
+    cluster["n2"].write_config({**cluster.config, "check": {"primary": check}})
+    cluster["n2"].reload()
+    wait_status(cluster, 0)
+
+
 def test_a_vip_has_a_fail_open_of_its_own(make_cluster):
     cluster = flagged(make_cluster, {"fit": {}}, fail_open=False,
                       vips={**VIPS, "read": {"address": [REPLICA], "fail_open": True}})

@@ -128,6 +128,18 @@ bool problems_is_normal_failure(const struct snapshot_check *check)
            !check->error;
 }
 
+static void remedy_program(const struct view *view)
+{
+    problems_remedy(view,
+                    "the check cannot run. Copy its script to %s, and make it executable%s; %s to "
+                    "see what is missing",
+                    view->self,
+                    view->facts->lacks_units ? ""
+                                             : ". If the check has a " SETTING("user")
+                                               ", run " COMMAND(SCRIPT_ENABLE),
+                    advice_run(view->facts, RUN_DOCTOR, view->self).text);
+}
+
 /* `detail` is that of the newest result, which passes while the check counts up to `rise`. */
 static void report_failed_check(const struct view *view, const struct snapshot_check *check,
                                 enum status status)
@@ -144,6 +156,8 @@ static void report_failed_check(const struct view *view, const struct snapshot_c
                               " times in a row");
     else if (problems_remedy_for_ping(view, check) != nullptr)
         problems_remedy(view, "%s", problems_remedy_for_ping(view, check));
+    else if (check->error && snapshot_equals(check->kind, "exec"))
+        remedy_program(view);
     else if (check->weight != 0)
         problems_remedy_weight(view, check);
     else

@@ -30,6 +30,8 @@ struct spawn;
 
 typedef void spawn_ended(void *arg, enum spawn_end end, int number, const char *first_line);
 
+constexpr int SPAWN_NOT_STARTED = 127; /* the exit code, by the shell's convention */
+
 struct spawn_plan {
     const char *const *arguments;   /* argv, terminated by nullptr */
     const char *const *environment; /* terminated by nullptr */
@@ -51,6 +53,11 @@ struct spawn_plan {
 
 /* Kills the program and its descendants without waiting. `ended` is not called. Accepts nullptr. */
 void spawn_kill(struct spawn *spawn);
+
+/* Returns memory for spawn_plan.has_started, or nullptr with errno set. */
+bool *spawn_flag_new(void);
+/* Accepts nullptr. A program that is still running keeps its own mapping. */
+void spawn_flag_free(bool *flag);
 
 /* Appended to the failure of a program that should have run as another user. */
 #define DELEGATE_HINT " (ran without privileges: vipgossip-scripts.socket is not enabled)"

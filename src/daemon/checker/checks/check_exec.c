@@ -22,6 +22,7 @@ static const char search_path[] = "PATH=" SCRIPT_PATH;
 struct exec_check {
     int exit_code; /* of the last run that failed, like `line` */
     char line[IPC_DETAIL_MAX];
+    bool *has_started;      /* see spawn_plan; only for a role check */
     bool is_ping_ruled_out; /* since the last reload, by a search or by a success */
 };
 
@@ -37,6 +38,17 @@ static bool needs_hint(const struct task *task)
            !delegate_is_enabled();
 }
 
+/* A role check normally fails on most nodes, so a broken one must not pass for that. 126 and 127
+ * are the shell's codes for a command that did not start, but an interpreter has its own for a
+ * missing script. A failure as the wrong user says nothing about the service either. */
+static bool could_not_run(const struct task *task)
+{
+    const struct exec_check *state = task->state;
+
+    return state->exit_code == SCRIPT_NOT_RUN || state->exit_code == SPAWN_NOT_STARTED ||
+           (state->has_started != nullptr && !*state->has_started) || needs_hint(task);
+}
+
 static void report_exit(struct task *task, bool is_ping)
 {
     const struct exec_check *state = task->state;
@@ -46,8 +58,9 @@ static void report_exit(struct task *task, bool is_ping)
         task_done(task, IPC_OUTCOME_ERROR, IPC_DETAIL_PING "; exit code %d%s%s", state->exit_code,
                   colon, state->line);
     else
-        task_done(task, IPC_OUTCOME_FAILED, "exit code %d%s%s%s", state->exit_code,
-                  needs_hint(task) ? DELEGATE_HINT : "", colon, state->line);
+        task_done(task, could_not_run(task) ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED,
+                  "exit code %d%s%s%s", state->exit_code, needs_hint(task) ? DELEGATE_HINT : "",
+                  colon, state->line);
 }
 
 /* --- failures that ping causes --- */
@@ -142,6 +155,18 @@ static void on_ended(void *arg, enum spawn_end end, int number, const char *line
     }
 }
 
+/* Without the shared flag, only the exit code shows that the script did not start. */
+static bool *watch_start(struct task *task)
+{
+    struct exec_check *state = task->state;
+
+    if (state->has_started == nullptr && task->check->role)
+        state->has_started = spawn_flag_new();
+    if (state->has_started != nullptr)
+        *state->has_started = false;
+    return state->has_started;
+}
+
 static void start(struct task *task)
 {
     struct script_request request = {.user = conf_word(task->conf, &task->check->user, 0),
@@ -159,6 +184,7 @@ static void start(struct task *task)
         return;
     }
     (void)conf_arguments(task->conf, &task->check->target, request.arguments);
+    plan.has_started = watch_start(task);
     delegate_prepare(&request, &plan);
     (void)snprintf(node, sizeof(node), "VIPGOSSIP_NODE=%s", request.node);
     (void)snprintf(check, sizeof(check), "VIPGOSSIP_CHECK=%s", task->check->name);
@@ -167,7 +193,15 @@ static void start(struct task *task)
         task_done(task, IPC_OUTCOME_ERROR, "cannot run the command: %s", strerror(-error));
 }
 
+static void end(struct task *task)
+{
+    const struct exec_check *state = task->state;
+
+    spawn_flag_free(state->has_started);
+}
+
 const struct task_kind check_exec = {.state_size = sizeof(struct exec_check),
                                      .configure = forget_search,
                                      .start = start,
-                                     .stop = task_kill};
+                                     .stop = task_kill,
+                                     .end = end};

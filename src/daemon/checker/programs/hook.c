@@ -17,7 +17,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 
 #define LINGERING_POLL_MS 1000
 #define VARIABLES_MAX     15
@@ -367,14 +366,10 @@ static const struct conf_notify *find_notify(const struct conf *conf,
                                    .call = call->notify};
     ipc_text_set(notify->result.vip, sizeof(notify->result.vip), call->vip);
     ipc_text_set(notify->result.script, sizeof(notify->result.script), script.name);
-    if (notify->has_started == nullptr) {
-        bool *shared = mmap(nullptr, sizeof(*shared), PROT_READ | PROT_WRITE,
-                            MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-
-        if (shared == MAP_FAILED)
-            return -errno;
-        notify->has_started = shared;
-    }
+    if (notify->has_started == nullptr)
+        notify->has_started = spawn_flag_new();
+    if (notify->has_started == nullptr)
+        return -errno;
     *notify->has_started = false;
     return 0;
 }
@@ -441,8 +436,7 @@ void hook_close(struct hook *hook)
 {
     spawn_kill(hook->spawn);
     hook->spawn = nullptr;
-    if (hook->notify.has_started != nullptr)
-        (void)munmap(hook->notify.has_started, sizeof(*hook->notify.has_started));
+    spawn_flag_free(hook->notify.has_started);
     uv_close((uv_handle_t *)&hook->timer, nullptr);
 }
 

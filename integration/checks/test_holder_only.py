@@ -279,7 +279,7 @@ def test_a_failed_start_ends_the_start_period_only_with_fail_open(make_cluster, 
 
 @timing.sensitive()
 def test_a_success_while_the_hook_stops_the_service_does_not_end_the_start_period(make_cluster):
-    pair = Pair(make_cluster)
+    pair = Pair(make_cluster, vip={"web": {"preempt": True}})
     stopping = pair.cluster.directory / "stopping"
     pair.configure("n1", hook_timeout="1m",
                    hook=["/bin/sh", "-c", f"while [ -e {stopping} ]; do sleep 0.02; done"])

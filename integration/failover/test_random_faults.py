@@ -21,7 +21,7 @@ SPARED = "n3"
 # AddressSanitizer keeps what is freed until it has a megabyte of it, which looks like growth for
 # as long as that takes. Not where memory is measured; the other nodes find what is used after that.
 KEEPS_NOTHING = "quarantine_size_mb=0:thread_local_quarantine_size_kb=0"
-ETH0 = {"interface": "eth0"}
+ETH0 = {"interface": "eth0", "preempt": True}  # the hook would end failback
 VIPS = {
     "web": {"address": ["10.77.0.100"], **ETH0},
     "vote": {"address": ["10.77.0.101"], "mode": "quorum", "node": {"n2": {"priority": 250}},

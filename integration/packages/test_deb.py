@@ -193,6 +193,7 @@ def test_upgrade_moves_the_vip_once_with_preempt_off_and_not_at_all_on_a_standby
 
 def test_upgrade_runs_the_stop_script_as_root_only_with_the_socket_enabled(three, packages):
     stops = three.root / "var/lib/vipgossip/stops"
+    three.cluster.config["vip"]["web"]["preempt"] = True
     three.cluster.config["vip"]["web"]["notify"] = {"stop": {
         "exec": ["/bin/sh", "-c", "id -un >>/var/lib/vipgossip/stops"], "user": "root"}}
     install_and_start(three, packages[0])
@@ -210,6 +211,7 @@ def test_upgrade_runs_the_stop_script_as_root_only_with_the_socket_enabled(three
 
 def test_an_enabled_socket_runs_before_the_daemon_after_a_reinstallation(three, packages):
     calls = three.root / "var/lib/vipgossip/calls"
+    three.cluster.config["vip"]["web"]["preempt"] = True
     three.cluster.config["vip"]["web"]["notify"] = {"any": {
         "exec": ["/bin/sh", "-c", "id -un >>/var/lib/vipgossip/calls"], "user": "root"}}
     install_and_start(three, packages[0])

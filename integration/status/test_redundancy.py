@@ -56,7 +56,7 @@ def test_a_forgotten_standby_is_still_missed(make_open):
 
 @timing.sensitive()
 def test_the_holder_alone_reports_a_stopped_voter_and_ignores_a_restart(make_cluster):
-    cluster, hooks = with_hooks(make_cluster, 3, vip={"web": {"mode": "quorum"}})
+    cluster, hooks = with_hooks(make_cluster, 3, vip={"web": {"mode": "quorum", "preempt": True}})
     cluster.start().settle("n1")
     cluster["n3"].stop_cleanly()
     cluster.start("n3").settle("n1")
@@ -144,7 +144,8 @@ def test_a_manager_names_the_nodes_where_the_stack_does_not_run(make_open, reque
 def test_a_node_that_never_started_is_reported_with_the_weakest_vip(make_cluster):
     """As after a power cut: a standby starts first, and hands the VIPs to the preferred node."""
     cluster, hooks = with_hooks(make_cluster, 3, vip={
-        "db": {"address": ["10.77.0.110"]},
+        "web": {"preempt": True},
+        "db": {"address": ["10.77.0.110"], "preempt": True},
         "dns": {"address": ["10.77.0.111"], "nodes": ["n1", "n3"]}})
     cluster.start("n2").wait_holder("n2")
     cluster.start("n1").wait_holder("n1")

@@ -308,11 +308,7 @@ def test_the_example_posts_each_change_to_a_webhook(make_cluster, api):
 def test_the_example_has_a_cloud_api_move_the_address(make_cluster, api):
     cluster = make_cluster(1)
     node = cluster["n1"]
-    token = node.directory / "token"
-    token.write_text("secret\n")
-    os.chmod(token, 0o600)
-    node.write_config({**cluster.config, "hook_timeout": "30s", "hook": [
-        example("move-address"), "http://127.0.0.1:9100/v1", str(token)]})
+    write_hooks(cluster)
     cloud = api(cluster, "n1", {"/v1/addresses/10.77.0.100": (503, {}, b"")})
     cluster.start()
     cluster.wait_until(lambda: cloud.asked, "the API was asked")
@@ -340,9 +336,8 @@ def test_the_example_gives_up_on_a_hanging_api_before_it_is_killed(tmp_path, tim
         "")
 
 
-@timing.sensitive()
-def test_the_example_completes_a_slow_move_in_its_second_call(tmp_path):
-    """A stand-in for curl refuses an assigned address. Only undoing the move would be quick."""
+def prepare_stand_ins(tmp_path, replies):
+    """A curl that refuses an assigned address, and a holder's daemon that replies so many times."""
     (tmp_path / "token").write_text("secret\n")
     (tmp_path / "owner").write_text('{"node": "dead"}')
     (tmp_path / "curl").write_text("""#!/bin/sh
@@ -362,13 +357,39 @@ def test_the_example_completes_a_slow_move_in_its_second_call(tmp_path):
         esac
         echo 200""")
     (tmp_path / "curl").chmod(0o755)
-    codes = [subprocess.run(
-        [example("move-address"), "api", "token", "no-socket"], cwd=tmp_path, timeout=10,
-        check=False, env={"PATH": f"{tmp_path}:{os.defpath}", "HOOK_TIMEOUT_MS": "4000",
-                          "VIPGOSSIP_EVENT": "holding", "VIPGOSSIP_NODE": "n1",
-                          "VIPGOSSIP_ADDRESSES": "10.77.0.100"}).returncode for _ in range(2)]
-    assert codes == [75, 76]
+    (tmp_path / "vipgossip").write_text(f"""#!/bin/sh
+        echo >>asked
+        [ "$(wc -l <asked)" -le {replies} ] || exit 3
+        echo 'vipgossip_vip_state{{vip="web",vipgossip_vip_state="holding"}} 1'""")
+    (tmp_path / "vipgossip").chmod(0o755)
+
+
+def run_move_address(tmp_path, timeout_ms):
+    return subprocess.run(
+        [example("move-address"), "api", "token", "no-socket"], cwd=tmp_path, timeout=30,
+        check=False, capture_output=True, text=True,
+        env={"PATH": f"{tmp_path}:{os.defpath}", "HOOK_TIMEOUT_MS": str(timeout_ms),
+             "VIPGOSSIP_EVENT": "holding", "VIPGOSSIP_NODE": "n1", "VIPGOSSIP_VIP": "web",
+             "VIPGOSSIP_ADDRESSES": "10.77.0.100"})
+
+
+@timing.sensitive()
+def test_the_example_completes_a_slow_move_in_its_second_call(tmp_path):
+    """Only undoing the move would be quick."""
+    prepare_stand_ins(tmp_path, replies=99)
+    assert [run_move_address(tmp_path, 4000).returncode for _ in range(2)] == [75, 76]
     assert json.loads((tmp_path / "owner").read_text()) == {"node": "n1"}
+
+
+@pytest.mark.parametrize("replies, owner", [(0, '{"node": "dead"}'), (1, '{"node": "dead"}'),
+                                            (2, "")])
+def test_the_example_changes_nothing_once_its_daemon_does_not_reply(tmp_path, replies, owner):
+    """The daemon falls silent before the first PUT, before the DELETE, or after it."""
+    prepare_stand_ins(tmp_path, replies)
+    done = run_move_address(tmp_path, 30000)
+    assert (done.returncode, done.stdout) == (
+        75, "found=elsewhere vipgossipd does not reply, so 10.77.0.100 is left alone\n")
+    assert (tmp_path / "owner").read_text() == owner
 
 
 class Cloud:

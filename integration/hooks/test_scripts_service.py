@@ -289,3 +289,20 @@ def test_a_program_is_killed_when_the_checker_hangs_up(service):
         while not (pid.exists() and pid.read_text()) and time.monotonic() < deadline:
             time.sleep(0.01)
     safety.require(network.wait_gone([int(pid.read_text())]))
+
+
+def test_the_log_repeats_no_password_of_a_check_even_from_a_program_that_it_leaves(tmp_path, capfd):
+    command = ("/bin/sh", "-c", "(sleep 0.2; echo later $0 >&2) & echo $0 is wrong >&2; exit 3",
+               "sesame")
+    words = ", ".join(f"'{word}'" for word in command)
+    one = Service(tmp_path, LISTED + f'check db {{{{ exec = {{{{{words}}}}}  user = "nobody" }}}}')
+    try:
+        assert one.run("nobody", "n1", *command) == 3
+        said, deadline = "", time.monotonic() + 20
+        while "later" not in said and time.monotonic() < deadline:
+            time.sleep(0.05)
+            said += capfd.readouterr().err
+        assert sorted(said.splitlines()) == ["(hidden) is wrong", "later (hidden)"]
+    finally:
+        one.process.terminate()
+        one.process.wait(5)

@@ -184,6 +184,24 @@ def test_the_output_of_programs_keeps_its_letters_and_loses_secrets_and_controls
     assert said.replace("|", "\u00a6") in text and numbers.startswith(" 'VIPs held'=1")
 
 
+@timing.sensitive()
+def test_the_output_of_programs_repeats_no_token_of_their_arguments(make_cluster):
+    cluster = make_cluster(1)
+    node, program = cluster["n1"], cluster.directory / "say"
+    program.write_text('#!/bin/sh\necho "$*: refused" >&2; exit 2\n')
+    program.chmod(0o755)
+    url = "http://db/?token=sesame"
+    node.write_config({**cluster.config, "hook": [str(program), url],
+                       "check": {"say": {"exec": [str(program), url, "-pswordfish", "/missing"]}}})
+    cluster.start()
+    cluster.wait_until(lambda: "holding: exit code 2: http://db/(hidden): refused"
+                       in node.log_text(), "the hook has run")
+    assert node.status()["checks"][0]["detail"] == (
+        "exit code 2: http://db/(hidden) -p(hidden) /missing: refused")
+    said = node.log_text() + node.tool("status").stdout + node.tool("events").stdout
+    assert "sesame" not in said and "swordfish" not in said
+
+
 def test_key_of_the_environment_is_wiped_from_it(make_cluster):
     cluster = make_cluster(2)
     start_without_a_file(cluster, "n1")

@@ -67,6 +67,7 @@ vg_fuzzer(control LENGTH 1024 SOURCES control.c LINK vg_engine vg_parent vg_shar
 vg_fuzzer(import LENGTH 4096 SOURCES import.c LINK vg_import)
 vg_fuzzer(compose LENGTH 2048 SOURCES compose.c LINK vg_import PRIVATE cli/import)
 vg_fuzzer(script LENGTH 256 SOURCES script.c LINK vg_script)
+vg_fuzzer(arguments LENGTH 256 SOURCES arguments.c LINK vg_text)
 vg_fuzzer(ping LENGTH 128 SOURCES ping.c LINK vg_host)
 vg_fuzzer(archive LENGTH 992 SOURCES archive.c LINK vg_ipc vg_shared vg_msgpack)
 vg_fuzzer(inventory LENGTH 2048 SOURCES inventory.c LINK vg_engine

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: MIT
-vg_library(scripts SOURCES protection.c scripts.c LINK vg_conf vg_script vg_shared)
+vg_library(scripts SOURCES protection.c relay.c scripts.c LINK vg_conf vg_script vg_shared)

@@ -7,9 +7,11 @@
 #include "shared/subcommands.h"
 
 #include "launch/launch.h"
+#include "relay.h"
 #include "script/executed.h"
 #include "script/script.h"
 #include "scripts/protection.h"
+#include "text/arguments.h"
 #include "text/utf8.h"
 
 #include <errno.h>
@@ -122,6 +124,23 @@ static uint8_t run(const struct script_request *request, int client, bool *has_s
     return (uint8_t)(end.code >= 0 ? end.code : EXIT_SIGNALED + end.signal);
 }
 
+/* Keeps the secrets in the program's arguments out of all that this process and its children log.
+ */
+static bool filter_log(const struct server *server, const struct script_request *request)
+{
+    char *secrets = arguments_list_secrets(
+        request->arguments,
+        script_is_check(&server->conf, request) ? ARGUMENTS_ALL : ARGUMENTS_URLS);
+
+    if (secrets == nullptr)
+        return CLI_FAIL(false, server->log, "out of memory");
+    const int error = secrets[0] != '\0' ? relay_errors(secrets, request->user) : 0;
+
+    free(secrets);
+    return error == 0 || CLI_FAIL(false, server->log, "cannot run %s: %s", request->arguments[0],
+                                  strerror(-error));
+}
+
 /* Handles one request in a child process. If the file has been edited, the daemon may be running
  * the old or the new version, so the commands of both are allowed. */
 static void serve(struct server *server, int client)
@@ -136,12 +155,14 @@ static void serve(struct server *server, int client)
     const ssize_t length = recv(client, bytes, sizeof(bytes), MSG_DONTWAIT | MSG_TRUNC);
     if (length <= 0 || has_started == MAP_FAILED)
         return;
-    if (script_decode(bytes, (size_t)length, &request) &&
-        (script_is_listed(&server->conf, &request) ||
-         (load(server) && script_is_listed(&server->conf, &request))))
-        reply.code = run(&request, client, has_started, server->log);
-    else
+    const bool is_listed = script_decode(bytes, (size_t)length, &request) &&
+                           (script_is_listed(&server->conf, &request) ||
+                            (load(server) && script_is_listed(&server->conf, &request)));
+
+    if (!is_listed)
         cli_error(server->log, "refused a command that %s does not list", server->path);
+    else if (filter_log(server, &request))
+        reply.code = run(&request, client, has_started, server->log);
     reply.has_started = *has_started;
     (void)send(client, &reply, sizeof(reply), MSG_NOSIGNAL);
 }

@@ -75,7 +75,7 @@ static bool is_state_and_priority(const char *const *rest)
            number_parse(rest[1], UINT64_MAX, &priority) && rest[2] == nullptr;
 }
 
-bool script_is_listed(const struct conf *conf, const struct script_request *request)
+bool script_is_check(const struct conf *conf, const struct script_request *request)
 {
     for (unsigned i = 0; i < conf->check_count; i++) {
         const struct conf_check *check = &conf->checks[i];
@@ -84,6 +84,11 @@ bool script_is_listed(const struct conf *conf, const struct script_request *requ
         if (rest != nullptr && rest[0] == nullptr)
             return true;
     }
+    return false;
+}
+
+bool script_is_listed(const struct conf *conf, const struct script_request *request)
+{
     for (unsigned i = 0; i < conf->notify_count; i++) {
         const struct conf_notify *notify = &conf->notifies[i];
         const char *const *rest = match(conf, &notify->user, &notify->exec, request);
@@ -92,7 +97,7 @@ bool script_is_listed(const struct conf *conf, const struct script_request *requ
             (notify->when > CONF_NOTIFY_STOP ? is_state_and_priority(rest) : rest[0] == nullptr))
             return true;
     }
-    return false;
+    return script_is_check(conf, request);
 }
 
 const char *script_find_hiding_setting(const char *path)

@@ -7,6 +7,7 @@
 
 #include "conf/conf.h"
 #include "script/script.h"
+#include "text/arguments.h"
 
 #include <uv.h>
 
@@ -35,6 +36,7 @@ constexpr int SPAWN_NOT_STARTED = 127; /* the exit code, by the shell's conventi
 struct spawn_plan {
     const char *const *arguments;   /* argv, terminated by nullptr */
     const char *const *environment; /* terminated by nullptr */
+    enum arguments_scope secrets;   /* what the first line must not repeat of `arguments` */
     int (*work)(const void *arg);   /* if set, runs in the child in place of a program */
     const void *work_arg;
     const char *input;       /* text for stdin; nullptr for /dev/null */

@@ -174,7 +174,8 @@ static void start(struct task *task)
     char node[NAME_TEXT];
     char check[NAME_TEXT];
     const char *const environment[] = {search_path, node, check, nullptr};
-    struct spawn_plan plan = {.environment = environment, .ended = on_ended};
+    struct spawn_plan plan = {
+        .environment = environment, .secrets = ARGUMENTS_ALL, .ended = on_ended};
 
     if (task->lingering >= SPAWN_LINGERING_MAX) {
         task_done(

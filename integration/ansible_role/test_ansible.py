@@ -110,6 +110,7 @@ def test_first_run_opened_the_firewall_and_left_the_key_to_the_daemon_alone(flee
         key = fleet.hosts[name].path("etc/vipgossip/cluster.key")
         assert key.read_text() == fleet.key()
         assert key.stat().st_mode & 0o777 == 0o640
+        assert key.with_name("vipgossip.conf").stat().st_mode & 0o777 == 0o640
         assert fleet.hosts[name].tool("status").returncode == 0
     assert (fleet.directory / ".vipgossip-lab.key").stat().st_mode & 0o777 == 0o600
 
@@ -141,12 +142,12 @@ def test_second_run_changes_nothing_also_with_the_key_file_in_a_vault(fleet):
 
 
 @once
-def test_check_mode_shows_a_change_and_makes_none(fleet):
+def test_check_mode_reports_a_change_and_makes_none(fleet):
     files = fleet.files()
     changed = fleet.vary({"n3": {"vipgossip_priority": 240}})
     result = good(fleet.play("deploy", "--check", "--diff", inventory=changed))
     assert set(result.changed()) == {"n1", "n2", "n3"}
-    assert "+    priority = 240" in result.text
+    assert "priority = 240" not in result.text  # any line of the configuration may be secret
     assert fleet.files() == files and fleet.holders() == {fleet.preferred()}
 
 

@@ -173,13 +173,6 @@ def test_a_new_key_is_hidden_from_the_inventory_and_an_existing_one_is_used(cont
     assert (key.read_text() == f"{KEY}\n") == bool(existing)
 
 
-def test_the_role_knows_which_configuration_may_contain_a_secret():
-    yaml = pytest.importorskip("yaml")
-    form = yaml.safe_load((ROLE / "vars/main.yml").read_text())["__vipgossip_secret_form"]
-    for line in (*config.WITHOUT_SECRET, *config.WITH_SECRET):
-        assert bool(re.search(form, line)) == (line in config.WITH_SECRET), line
-
-
 def test_a_preview_reads_the_key_file_and_does_not_warn_if_there_is_none(controller):
     key = controller.directory / "vipgossip-lab.key"
     (controller.directory / "show.yml").write_text(json.dumps([{
@@ -398,6 +391,7 @@ def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluste
     host.call("groupadd", "vg-engine")
     host.call("chown", "root:vg-engine", "/srv/docker.sock")
     host.call("chmod", "0660", "/srv/docker.sock")
+    host.call("chmod", "0700", "/etc/vipgossip")
 
     def deploy():
         """The daemon's process, and how much was changed."""
@@ -407,6 +401,7 @@ def test_check_of_a_socket_that_is_a_groups_restarts_the_daemon_once(make_cluste
         result = ansible.Result(done)
         assert result.code == 0 and "hunter2" not in result.text, result.text
         assert (host.root / "etc/vipgossip/vipgossip.conf").stat().st_mode & 0o777 == 0o640
+        assert (host.root / "etc/vipgossip").stat().st_mode & 0o777 == 0o710
         return host.show("MainPID"), result.changed()
 
     before = host.show("MainPID")

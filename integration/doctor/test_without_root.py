@@ -49,8 +49,8 @@ COMMANDS = {
     "vipgossip scripts": (2, 2),
     "vipgossip help": (0, 0),
     "vipgossipd": (2, 1),
-    "vipgossipd --test": (0, 0),
-    "vipgossipd --groups": (0, 0),
+    "vipgossipd --test": (2, 0),
+    "vipgossipd --groups": (2, 0),
     "vipgossipd --cleanup": (0, 0),
 }
 
@@ -83,11 +83,17 @@ def machine(make_cluster):
     one.call("sh", "-ec", "install -d -m 700 -o vipgossip /srv/own; cp /bin/true /srv/own")
     one.run("enable", "vipgossipd")
     one.write("vipgossip.conf", config.text(config.merge(
-        settings, {"check": {"own": {"exec": "/srv/own/true"}}})), 0o644)
+        settings, {"check": {"own": {"exec": "/srv/own/true"}}})), 0o640)
     assert one.call("vipgossip", "reload").returncode == 0
     cluster.wait_until(lambda: (facts := one.facts())["status"] == "ok"
                        and facts["vips"][0]["holder"] == "n1", "n1 holds the VIP")
     return one
+
+
+def datagram():
+    """Returns a well-formed datagram in hexadecimal."""
+    vectors = json.loads((paths.ROOT / "proto/vectors/messages.json").read_text())["vectors"]
+    return next(step["receive"] for step in vectors[0]["steps"] if "receive" in step)
 
 
 def run_as(machine, user, line):
@@ -96,7 +102,9 @@ def run_as(machine, user, line):
                         f"exec </dev/null; {line}")
 
 
-def test_no_command_blames_the_node_or_advises_opening_the_key(machine):
+@pytest.mark.parametrize("directory", ["755", "750"])
+def test_no_command_blames_the_node_or_advises_opening_the_key(machine, directory):
+    machine.call("sh", "-ec", f"chgrp vipgossip /etc/vipgossip; chmod {directory} /etc/vipgossip")
     wrong = []
     for index, user in enumerate(USERS):
         for line, codes in COMMANDS.items():
@@ -108,11 +116,10 @@ def test_no_command_blames_the_node_or_advises_opening_the_key(machine):
 
     said = run_as(machine, "outsider", "timeout 1 vipgossip follow /bin/true").stdout
     assert "no access" in said and ASKS_FOR_ROOT.search(said)
-    (machine.root / "etc/vipgossip/vipgossip.conf").chmod(0o640)
-    for line in ("vipgossip doctor", "vipgossip migrate finish", "vipgossipd --test"):
-        said = run_as(machine, "outsider", line).stdout
-        if HARMFUL.search(said) or not ASKS_FOR_ROOT.search(said):
-            wrong.append(f"with a private configuration: {line}\n{said}")
+    for line in ("vipgossip doctor", "vipgossip report | grep -A 4 '=== configuration'",
+                 f"echo {datagram()} | vipgossip decode"):
+        if not ASKS_FOR_ROOT.search(said := run_as(machine, "outsider", line).stdout):
+            wrong.append(f"does not say how to read the configuration: {line}\n{said}")
     assert not wrong, "\n".join(wrong)
     assert machine.facts()["status"] == "ok"
 
@@ -124,7 +131,6 @@ def test_doctor_ends_with_ok_only_if_it_could_ask_the_daemon(machine):
 
 
 def test_doctor_is_not_ok_if_it_finds_neither_configuration_nor_daemon(machine):
-    (machine.root / "etc/vipgossip/vipgossip.conf").chmod(0o640)
     machine.run("stop", "vipgossipd")
     done = run_as(machine, "outsider", "vipgossip doctor")
     assert done.returncode == 1 and "no daemon listens" in done.stdout, done.stdout

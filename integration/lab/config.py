@@ -7,21 +7,6 @@
 """
 
 SECTIONS = ("node", "vip", "check", "pool", "notify")
-# Lines that the unit and the Ansible role must both judge in the same way.
-WITHOUT_SECRET = (
-    "", '# webhook = "https://ntfy.sh/YOUR-TOPIC"', "# For a webhook, see https://ntfy.sh/docs",
-    'hook = "/bin/true"', 'webhook_file = "/etc/vipgossip/chat.url"',
-    'check a { exec = {"/bin/true"} }', 'check a { http = "http://127.0.0.1:8080"  weight = -1 }',
-    'check a { http = "http://127.0.0.1:8080/api/health"  weight = -1 }')
-WITH_SECRET = (
-    'webhook = "http://127.0.0.1:1/topic"', 'webhook_proxy = "http://me:word@127.0.0.1:1"',
-    '# webhook = "http://127.0.0.1:1/topic"',
-    'hook = {"/bin/true", "word"}', 'check a { exec = {"/bin/true", "-pword"} }',
-    'vip b { address = "10.77.0.101"  notify master { exec = {"/bin/true", "word"} } }',
-    *(f"check a {{ {keys}  weight = -1 }}" for keys in (
-        'http = "http://me:word@127.0.0.1/"', 'http = "http://127.0.0.1/?token=word"',
-        'http = "http://127.0.0.1?word"', 'http = "http://127.0.0.1/ping/5f1c"',
-        'http = "http://127.0.0.1/"  header = "A: b"')))
 
 
 def value(thing):

@@ -153,7 +153,7 @@ def test_the_package_is_upgraded_and_downgraded(old, new, fleet, load, keep):
     setting = f'keep_connections = "{keep}"' if keep else ""
     for name, host in fleet.hosts.items():
         host.write("cluster.key", "A" * 43 + "=\n")
-        # The new unit hides a file that may have a password, and the old daemon must still read it.
+        # The new version makes the file private, and the old daemon must still read it.
         host.write("vipgossip.conf", f'''cluster = "web"
             check "login" {{ exec = {{"/bin/true", "secret"}}  interval = "10s"  timeout = "10s" }}
             node "{name}" {{ priority = {fleet.host_vars(int(name[1:]))["vipgossip_priority"]} }}

@@ -146,6 +146,7 @@ def test_installed_it_waits_for_its_configuration_and_then_serves(three, package
     three.cluster.wait_holder("n1")
     assert moves(three.cluster) == moved + 1
     assert three.call("vipgossip", "status").returncode == 0
+    assert (three.root / "etc/vipgossip/vipgossip.conf").stat().st_mode & 0o777 == 0o640
     for page in ("man8/vipgossipd.8", "man8/vipgossip.8", "man5/vipgossip.conf.5"):
         assert (three.root / "usr/share/man" / f"{page}.gz").exists(), page
 

@@ -133,30 +133,50 @@ def test_what_root_alone_may_read_is_read_at_start_and_at_each_reload(make_machi
 
 @pytest.mark.root("boot systemd")
 @timing.sensitive()
-def test_other_users_can_read_only_a_configuration_without_a_secret(make_machine):
+def test_other_users_can_never_read_the_configuration(make_machine):
     one = make_machine()
-    plain = (one.root / "etc/vipgossip/vipgossip.conf").read_text()
+    file = "/etc/vipgossip/vipgossip.conf"
+    plain = (one.root / file[1:]).read_text()
 
-    def is_public(name):
-        return one.call("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "cat",
-                        f"/etc/vipgossip/{name}").returncode == 0
+    def permissions():
+        return one.run("-L", "-c", "%U:%G:%a", file, program="stat").strip()
 
-    one.write("vipgossip.conf", f"{plain}{config.WITH_SECRET[0]}\n", 0o644)
-    one.write("chat.url", "http://127.0.0.1:1/topic\n", 0o644)
     one.write("token", "for root's own job\n", 0o600)
     one.boot()
-    assert not is_public("vipgossip.conf")
+    assert permissions() == "root:vipgossip:640"
     assert (one.root / "etc/vipgossip/token").stat().st_mode & 0o777 == 0o600
-    invalid = 'webhok = "http://127.0.0.1:1/topic"'
-    for line in (*config.WITHOUT_SECRET, *config.WITH_SECRET, invalid):
-        one.write("vipgossip.conf", f"{plain}{line}\n", 0o644)
-        assert (reload(one)[0] == 0) == (line != invalid), line
-        assert is_public("vipgossip.conf") == (line in config.WITHOUT_SECRET), line
-    one.write("vipgossip.conf", plain, 0o600)  # as import leaves it; the group is vipgossip by now
-    assert reload(one)[0] == 0 and not is_public("vipgossip.conf")
+    one.write("vipgossip.conf", f"{plain}invalid\n", 0o666)
+    assert reload(one)[0] != 0 and permissions() == "root:vipgossip:640"
     one.write("vipgossip.conf", plain, 0o600)
-    one.run("1234:1234", "/etc/vipgossip/vipgossip.conf", program="chown")  # a user's import
-    assert reload(one)[0] == 0 and not is_public("vipgossip.conf")
+    one.run("daemon:daemon", file, program="chown")  # a user's import
+    assert reload(one)[0] == 0 and permissions() == "daemon:vipgossip:640"
+    one.call("sh", "-ec", f"install -m 644 {file} /etc/linked.conf; ln -sf ../linked.conf {file}")
+    assert reload(one)[0] == 0 and permissions() == "root:vipgossip:640"
+
+
+@pytest.mark.root("boot systemd")
+@timing.sensitive()
+def test_a_start_lets_only_the_daemon_into_a_closed_directory(make_machine):
+    one = make_machine()
+    one.boot()
+    for group, mode, expected in (("vipgossip", 750, "vipgossip:750"), ("root", 711, "root:711"),
+                                  ("root", 700, "vipgossip:710"), ("root", 777, "root:755")):
+        one.call("sh", "-ec", f"chgrp {group} /etc/vipgossip; chmod {mode} /etc/vipgossip")
+        assert one.call("systemctl", "restart", "vipgossipd").returncode == 0
+        assert one.run("-c", "%G:%a", "/etc/vipgossip", program="stat").strip() == expected
+
+
+@pytest.mark.root("boot systemd")
+@timing.sensitive()
+def test_a_daemon_that_root_starts_makes_its_file_private_except_in_a_container(make_machine):
+    one = make_machine()
+    file = one.root / "etc/vipgossip/vipgossip.conf"
+    one.boot()
+    one.run("stop", "vipgossipd")
+    one.write("vipgossip.conf", "invalid\n", 0o644)  # ends the daemon at once
+    for variables, mode in ((["container=oci"], 0o644), ([], 0o640)):
+        assert one.call("env", "-i", *variables, "/usr/local/sbin/vipgossipd").returncode == 2
+        assert file.stat().st_mode & 0o777 == mode
 
 
 @pytest.mark.root("boot systemd")

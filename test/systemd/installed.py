@@ -71,13 +71,16 @@ def user_is_made(root):
     return int(users["vipgossip"][3])
 
 
-def key_of_root_becomes_readable_for_the_group_and_for_nobody_else(root, group):
-    key = root / "etc/vipgossip/cluster.key"
-    key.parent.mkdir()
-    key.touch(0o600)
+def secrets_become_readable_for_the_group_and_for_nobody_else(root, group):
+    directory = root / "etc/vipgossip"
+    directory.mkdir(0o700)
+    files = {directory / "cluster.key": 0o600, directory / "vipgossip.conf": 0o644}
+    for file, mode in files.items():
+        file.touch(mode)
     run("systemd-tmpfiles", f"--root={root}", "--create", "vipgossip.conf")
-    status = key.stat()
-    assert (status.st_uid, status.st_gid, status.st_mode & 0o7777) == (0, group, 0o640), status
+    for status in (file.stat() for file in files):
+        assert (status.st_uid, status.st_gid, status.st_mode & 0o7777) == (0, group, 0o640), status
+    assert directory.stat().st_mode & 0o777 == 0o700
 
 
 def sysctls_exist(root):
@@ -130,7 +133,7 @@ def main():
             root, "vipgossip-serve.service", "bin/vipgossip")
         follower_outlives_the_daemon_at_a_shutdown(root)
         group = user_is_made(root)
-        key_of_root_becomes_readable_for_the_group_and_for_nobody_else(root, group)
+        secrets_become_readable_for_the_group_and_for_nobody_else(root, group)
         sysctls_exist(root)
         another_prefix_at_the_end_is_the_one_that_counts(sys.argv[1])
         what_is_the_administrators_choice_is_an_example_and_not_active(root)

@@ -125,7 +125,7 @@ static bool read_configuration(struct decoder *decoder, const char *path)
     if (path == nullptr && conf_environment_is_source()) {
         result = conf_read_environment(nullptr, &decoder->conf, &error);
     } else {
-        if (path == nullptr && access(CONF_FILE_DEFAULT, F_OK) != 0) {
+        if (path == nullptr && access(CONF_FILE_DEFAULT, F_OK) != 0 && errno == ENOENT) {
             (void)strcpy(decoder->without_keys,
                          CONF_FILE_DEFAULT " does not exist; use --config FILE");
             return true;

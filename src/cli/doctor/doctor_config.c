@@ -21,12 +21,10 @@
 
 /* Returns whether the unit makes this file readable before each start (tmpfiles.conf, vipgossipd
  * --groups). */
-static bool is_made_readable(const char *path, const struct stat *status)
+static bool is_made_readable(const char *path)
 {
     return strcmp(path, "/etc/vipgossip/cluster.key") == 0 ||
-           strcmp(path, "/etc/vipgossip/node.key") == 0 ||
-           (strcmp(path, CONF_FILE_DEFAULT) == 0 &&
-            (status->st_gid == 0 || (status->st_mode & S_IRGRP) == 0));
+           strcmp(path, "/etc/vipgossip/node.key") == 0 || strcmp(path, CONF_FILE_DEFAULT) == 0;
 }
 
 /* Checks that the unit's user can read the file; the doctor itself usually runs as root. */
@@ -38,7 +36,7 @@ static void check_unit_can_read(const struct doctor *doctor, const char *path,
 
     if (path[0] == '\0' || stat(path, &status) < 0 || !doctor_unit_user(doctor, &user) ||
         file_mode_allows(&status, &user, 4) ||
-        (!doctor->status->is_known && is_made_readable(path, &status)))
+        (!doctor->status->is_known && is_made_readable(path)))
         return;
     doctor_say(line, doctor->status->is_known ? DOCTOR_WARN : DOCTOR_FAIL,
                "%s is not readable by the user of vipgossipd.service", path);

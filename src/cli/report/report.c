@@ -18,6 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/utsname.h>
+#include <unistd.h>
 
 #define CONFIGURATION_MAX 262144
 
@@ -158,7 +159,8 @@ static void print_configuration(const struct invocation *invocation, json_t *sec
         text != nullptr ? textfile_read(path, 0, text, CONFIGURATION_MAX) : -ENOMEM;
 
     if (length < 0)
-        (void)fprintf(out, "Cannot read the file: %s\n", strerror((int)-length));
+        (void)fprintf(out, "Cannot read the file: %s%s\n", strerror((int)-length),
+                      length == -EACCES && geteuid() != 0 ? "; run this command with sudo" : "");
     else
         redact_configuration(text, secrets, out);
     free(text);

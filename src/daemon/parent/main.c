@@ -2,6 +2,7 @@
 /* vipgossipd: reads the command line and the configuration, and runs the daemon. */
 #include "options.h"
 #include "parent.h"
+#include "permissions.h"
 
 #include "conf/environment.h"
 #include "conns/connections.h"
@@ -16,6 +17,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#define DIRECTORY "/etc/vipgossip" /* has the key, even if variables are the configuration */
 
 static void print_note(void *, const char *text)
 {
@@ -59,6 +62,23 @@ static void report_error(const struct options *options, const char *text)
         log_error("%s", text);
 }
 
+/* Under another init system, root starts the daemon without the unit's --groups step. A file that
+ * is mounted into a container belongs to the host, where the daemon's group means nothing. */
+static bool needs_own_permissions(const struct options *options, const char *file)
+{
+    return options->action == OPTIONS_RUN && geteuid() == 0 && file != nullptr &&
+           strcmp(file, CONF_FILE_DEFAULT) == 0 && !start_is_in_container(file);
+}
+
+static void set_permissions(const struct options *options, const char *file)
+{
+    if (options->action != OPTIONS_GROUPS && !needs_own_permissions(options, file))
+        return;
+    permissions_set_directory(DIRECTORY);
+    if (file != nullptr)
+        permissions_set_file(file);
+}
+
 [[nodiscard]] static int run(const struct options *options, struct ipc_setup *setup,
                              struct launch_title title)
 {
@@ -73,12 +93,8 @@ static void report_error(const struct options *options, const char *text)
     }
     if (choose_source(options, &file) < 0)
         return START_EXIT_CONF;
-    if (options->action == OPTIONS_GROUPS && file != nullptr)
-        groups_grant_read(file);
-    const bool is_valid = reader_read(file, options->node, conf, &error) >= 0;
-    if (options->action == OPTIONS_GROUPS && file != nullptr)
-        groups_hide_secrets(file, is_valid ? conf : nullptr);
-    if (!is_valid) {
+    set_permissions(options, file);
+    if (reader_read(file, options->node, conf, &error) < 0) {
         report_error(options, error.text);
         return START_EXIT_CONF;
     }

@@ -135,6 +135,9 @@ struct parent {
  */
 int start_daemon(struct ipc_setup *setup, const char *file, struct launch_title title);
 
+/* Returns true in an application container. `file` is as for start_daemon(). */
+bool start_is_in_container(const char *file);
+
 /* Runs until the keeper and the engine have exited. Returns true after a clean shutdown that was
  * requested by a signal. */
 bool supervise_run(struct parent *parent);

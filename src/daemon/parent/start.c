@@ -14,6 +14,7 @@
  *   boot          tells a boot from any other start
  *   run_dir       the control socket, and the notes for the next run beside it
  *   systemd       sd_notify(3), and the unit's --groups step
+ *   permissions   keeps the configuration private
  *   options       the command line
  */
 #include "parent.h"
@@ -402,15 +403,18 @@ static bool replaces_keepalived_image(const struct parent *parent)
     return run_children(parent);
 }
 
-/* Detects how the daemon is deployed. The image's entrypoint and Podman set `container`, and
- * systemd sets INVOCATION_ID. /.dockerenv is no use: it also exists in a container that runs
- * systemd. */
+/* The image's entrypoint and Podman set `container`, and systemd sets INVOCATION_ID. /.dockerenv is
+ * no use: it also exists in a container that runs systemd. */
+bool start_is_in_container(const char *file)
+{
+    return getenv("INVOCATION_ID") == nullptr &&
+           (file == nullptr || getpid() == 1 || getenv("container") != nullptr);
+}
+
 static uint8_t find_deployment(const char *file)
 {
-    const bool is_container = getenv("INVOCATION_ID") == nullptr &&
-                              (file == nullptr || getpid() == 1 || getenv("container") != nullptr);
-
-    return (file == nullptr ? IPC_FROM_ENVIRONMENT : 0) | (is_container ? IPC_IN_CONTAINER : 0) |
+    return (file == nullptr ? IPC_FROM_ENVIRONMENT : 0) |
+           (start_is_in_container(file) ? IPC_IN_CONTAINER : 0) |
            (installed_lacks_units("") ? IPC_LACKS_UNITS : 0);
 }
 

@@ -17,11 +17,3 @@ uint64_t notify_watchdog_ns(void);
 /* Runs usermod(8) to add the unit's user to the groups that may write to the checks' sockets.
  * Returns 0, or logs the reason and returns -1. */
 int groups_join(const struct conf *conf);
-
-/* Lets the group of the unit's user read a configuration file that only its owner or root can
- * read, as import or a strict umask leaves it. A file that another group reads is left alone. */
-void groups_grant_read(const char *path);
-
-/* Hides a configuration file from other users if it may contain a password or a token. `conf` is
- * its content, or nullptr if it is invalid, and so could contain anything. */
-void groups_hide_secrets(const char *path, const struct conf *conf);

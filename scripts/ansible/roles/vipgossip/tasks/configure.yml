@@ -16,8 +16,7 @@
     path: "{{ __vipgossip_directory }}"
     state: directory
     owner: root
-    group: root
-    mode: "0755"
+    mode: u=rwx,go-w # a directory that the operator has closed stays closed
 
 - name: Read the node's current files
   ansible.builtin.command:
@@ -92,15 +91,10 @@
         src: vipgossip.conf.j2
         dest: "{{ __vipgossip_directory }}/vipgossip.conf"
         owner: root
-        group: "{{ 'vipgossip' if __vipgossip_is_secret | bool else 'root' }}"
-        mode: "{{ '0640' if __vipgossip_is_secret | bool else '0644' }}"
+        group: vipgossip
+        mode: "0640"
         validate: "{{ __vipgossip_daemon }} -t -c %s"
-      vars:
-        __vipgossip_is_secret: "{{ lookup('ansible.builtin.template', 'vipgossip.conf.j2')
-          is search(__vipgossip_secret_form) }}"
-      # A diff would also show a secret that is being removed.
-      diff: "{{ ansible_diff_mode and not __vipgossip_is_secret | bool
-        and __vipgossip_former.results[1].stdout is not search(__vipgossip_secret_form) }}"
+      diff: false # any line may contain a password
       register: __vipgossip_conf_written
 
     # An unchanged configuration was not validated above.
@@ -132,13 +126,10 @@
         content: "{{ item.stdout }}\n"
         dest: "{{ __vipgossip_directory }}/{{ item.item }}"
         owner: root
-        group: "{{ 'vipgossip' if __vipgossip_is_secret | bool else 'root' }}"
-        mode: "{{ '0640' if __vipgossip_is_secret | bool else '0644' }}"
+        group: vipgossip
+        mode: "0640"
       no_log: true
       diff: false
-      vars:
-        __vipgossip_is_secret: "{{ item.item != 'vipgossip.conf'
-          or item.stdout is search(__vipgossip_secret_form) }}"
       when: item.rc == 0
       loop: "{{ __vipgossip_former.results }}"
 

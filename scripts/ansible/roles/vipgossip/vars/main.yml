@@ -31,11 +31,6 @@ __vipgossip_members: "{{ groups[vipgossip_group]
 __vipgossip_sections: "{{ vipgossip_vips | default([]) + vipgossip_pools }}"
 __vipgossip_votes: "{{ __vipgossip_sections | selectattr('mode', 'defined')
   | selectattr('mode', 'equalto', 'quorum') | length > 0 }}"
-# Matches a configuration that may have a password, as `vipgossipd --groups` judges it: one with
-# a webhook, a header, a program's argument, or a check's URL beyond a path of plain words.
-__vipgossip_secret_form: >-
-  (?x) \b(webhook|webhook_proxy|header)\s*=(?!.*YOUR-TOPIC) | \b(hook|exec)\s*=\s*\{[^}]*,
-  | \bhttp\s*=\s*(?P<quote>["']?)\w+://(?![^/?\#@\s]*?[a-z/._-]*(?P=quote)(\s|$))
 __vipgossip_key_form: "^[A-Za-z0-9+/]{43}=$"
 # The key in the file __vipgossip_path. There is no file with a key from a vault, and check mode
 # creates none. Ansible 2.14 evaluates this variable even where its value is not used.

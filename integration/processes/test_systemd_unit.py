@@ -181,6 +181,20 @@ def test_a_daemon_that_root_starts_makes_its_file_private_except_in_a_container(
 
 @pytest.mark.root("boot systemd")
 @timing.sensitive()
+def test_a_soft_reboot_is_a_boot_and_a_restart_is_none(make_machine):
+    """A soft reboot keeps /run and the boot id, and runs systemd-tmpfiles as any boot does."""
+    one = make_machine(startup_delay="10m")
+    one.boot()
+    one.run("restart", "vipgossipd")
+    assert "the host has booted" not in one.journal()
+    one.run("stop", "vipgossipd")
+    one.call("systemd-tmpfiles", "--create", "--remove", "--boot", "vipgossip.conf")
+    one.run("start", "vipgossipd")
+    one.cluster.wait_until(lambda: "the host has booted" in one.journal(), "the node waits")
+
+
+@pytest.mark.root("boot systemd")
+@timing.sensitive()
 def test_the_doctor_needs_nothing_that_the_start_does_by_itself(make_machine):
     """After keygen and a file, before the first start."""
     one = make_machine()

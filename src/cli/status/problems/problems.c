@@ -192,6 +192,7 @@ static void judge_check(const struct view *view, const struct snapshot_check *ch
     } else if (check->flapping) {
         problems_add(view, WARNING("check_flapping"), "check %s is flapping on %s", check->name,
                      view->self);
+        problems_append_end(view, check->flapping_ends_ms);
         problems_remedy(view, "%s to see each failure",
                         advice_run(view->facts, RUN_TOOL("events"), view->self).text);
     }
@@ -326,6 +327,7 @@ void problems_judge(const struct snapshot *facts, struct problems *ret)
     judge_cannot_send(&view);
     problems_report_cut_off(&view);
     /* Within a severity, causes come before the VIPs that they affect. */
+    problems_find_lost(&view);
     EACH_CHECK (check, facts)
         judge_check(&view, check);
     for (size_t i = 0; i < facts->notify_faults_count; i++)

@@ -288,6 +288,22 @@ static const char *find_unstable_node(const struct view *view)
     return found;
 }
 
+/* No command can run on a node that is down, and it needs no drain. */
+static void advise_unstable(const struct view *view, const struct snapshot_vip *vip,
+                            const char *name, bool is_stalling)
+{
+    const struct snapshot_node *node = snapshot_node(view->facts, name);
+
+    if (node->state == NODE_IS_DEAD || node->state == NODE_IS_LEFT)
+        problems_remedy(view, "once %s is back, check its power and network, and %s for the cause",
+                        name, advice_log(view->facts, name).text);
+    else
+        problems_remedy(view, "%s%s, then check its load (%s)%s, and %s",
+                        pauses_advise_locking(view->facts, name).text,
+                        advice_run(view->facts, RUN_TOOL("drain"), name).text, COMMAND("uptime"),
+                        is_stalling ? "" : " and network", pauses_advise(view->facts, vip).text);
+}
+
 void problems_find_moves(const struct view *view, const struct snapshot_vip *vip)
 {
     const struct snapshot_silence *silence = &vip->fell_silent;
@@ -306,17 +322,13 @@ void problems_find_moves(const struct view *view, const struct snapshot_vip *vip
     if (node != nullptr && (has_moved || is_known) && !problems_hears_no_peer(view->facts)) {
         problems_add(view, WARNING("vip_flapping"), "%s, because %s keeps %s", text.text, node,
                      is_here ? "stalling" : "falling silent");
-        problems_remedy(view,
-                        "%s%s, then check its load (" COMMAND("uptime")
-                        ")%s, and %s",
-                        pauses_advise_locking(view->facts, node).text,
-                        advice_run(view->facts, RUN_TOOL("drain"), node).text,
-                        is_here ? "" : " and network", pauses_advise(view->facts, vip).text);
+        advise_unstable(view, vip, node, is_here);
     } else {
         problems_add(view, WARNING("vip_flapping"), "%s", text.text);
         problems_remedy(view, "%s to see the reason for each change",
                         advice_run(view->facts, RUN_TOOL("events"), view->self).text);
     }
+    problems_append_end(view, vip->flapping_ends_ms);
 }
 
 static void judge_addresses(const struct view *view, const struct snapshot_vip *vip)

@@ -15,6 +15,9 @@ void problems_report_cut_off(const struct view *view);
 void problems_find_config(const struct view *view);
 /* Reports a peer's failed check. This node's own are reported one by one. */
 void problems_find_health(const struct view *view, const struct snapshot_node *node);
+/* Reports the nodes that have died or crashed. No other warning is as urgent. */
+void problems_find_lost(const struct view *view);
+/* Applies the remaining rules about one node. */
 void problems_find_node(const struct view *view, const struct snapshot_node *node);
 
 /* --- problems_vip.c --- */

@@ -74,3 +74,8 @@ void flapping_prolong(struct flapping *flapping, struct mono now)
     if (flapping_lasts(flapping, now))
         flapping->until = mono_add(now, flapping->calm_ns);
 }
+
+uint64_t flapping_left_ms(const struct flapping *flapping, struct mono now)
+{
+    return (mono_elapsed(flapping->until, now) + NS_PER_MS - 1) / NS_PER_MS;
+}

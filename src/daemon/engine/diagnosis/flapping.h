@@ -37,6 +37,9 @@ void flapping_excuse(struct flapping *flapping, bool is_failing);
 /* Records a change that is no failure, but shows that the subject has not settled yet. */
 void flapping_prolong(struct flapping *flapping, struct mono now);
 
+/* Returns the time after which the flapping ends if nothing changes, rounded up; or 0. */
+uint64_t flapping_left_ms(const struct flapping *flapping, struct mono now);
+
 static inline bool flapping_lasts(const struct flapping *flapping, struct mono now)
 {
     return mono_before(now, flapping->until);

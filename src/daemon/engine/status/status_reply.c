@@ -108,6 +108,8 @@ static void pack_check(const struct engine *engine, uint8_t index, struct pack *
     pack_key_bool(pack, STATUS_KEY(check, on_holder), failures_affect_holder(engine, index));
     pack_key_bool(pack, STATUS_KEY(check, flapping),
                   flapping_lasts(&engine->diagnosis.failures.checks[index], engine->now));
+    pack_key_uint(pack, STATUS_KEY(check, flapping_ends_ms),
+                  flapping_left_ms(&engine->diagnosis.failures.checks[index], engine->now));
     /* empty if the check applies to all VIPs */
     status_pack_vip_names(engine, pack, STATUS_KEY(check, vips), check->vips);
     pack_end(pack);

@@ -77,7 +77,8 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 #define STATUS_vip(X) \
     X(NAME, name) X(LIST, addresses) X(TEXT, pool) X(TEXT, group) X(TEXT, mode) \
     X(TEXT, verdict) X(TEXT, verdict_cause) X(TEXT, verdict_reason) X(FLAG, verdict_intended) \
-    X(NUMBER, verdict_since_ms) X(TEXT, verdict_check) X(FLAG, flapping)                           \
+    X(NUMBER, verdict_since_ms) X(TEXT, verdict_check) \
+    X(FLAG, flapping) X(NUMBER, flapping_ends_ms) \
     X(TEXT, interface) X(ENUM, link, ipc_link) X(TEXT, port_of) \
     X(OBJECT, service, service) X(ARRAY, routes, route, CONF_ROUTES_MAX) \
     X(TEXT, move_error) X(TEXT, lookup_error) X(TEXT, assignment) \
@@ -97,7 +98,8 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
 #define STATUS_node(X) \
     X(NAME, name) X(LIST, addresses) X(FLAG, witness) X(FLAG, joined) X(FLAG, self) \
     X(ENUM, state, snapshot_node_state) X(NUMBER, alive_ms) X(FLAG, crashed) \
-    X(AS, doubled, FLAG, duplicate) X(NUMBER, pause_tolerance_ms) X(FLAG, flapping)                \
+    X(AS, doubled, FLAG, duplicate) X(NUMBER, pause_tolerance_ms) \
+    X(FLAG, flapping) X(NUMBER, flapping_ends_ms) \
     X(NUMBER, priority) X(MAP, effective_priority) X(MAP, elects) X(FLAG, lossy) X(TRUTH, webhook) \
     X(TRUTH, healthy) X(LIST, unhealthy_vips) X(TEXT, failed_check) \
     X(TRUTH, drained) X(LIST, drained_vips) X(NUMBER, drained_ms) X(NUMBER, drained_by) \
@@ -108,7 +110,8 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
     X(ENUM, config, snapshot_config) X(TEXT, config_hash) X(LIST, config_vips)
 
 #define STATUS_check(X) \
-    X(NAME, name) X(TEXT, kind) X(TRUTH, ok) X(TEXT, detail) X(FLAG, error) X(FLAG, flapping)      \
+    X(NAME, name) X(TEXT, kind) X(TRUTH, ok) X(TEXT, detail) X(FLAG, error) \
+    X(FLAG, flapping) X(NUMBER, flapping_ends_ms) \
     X(NUMBER, since_ms) X(NUMBER, heard_ms) X(NUMBER, streak) X(TRUTH, decides) X(FLAG, on_holder) \
     X(NUMBER, interval_ms) X(NUMBER, timeout_ms) X(SIGNED, weight) X(FLAG, role) X(LIST, vips) \
     X(FLAG, holder_only) X(TRUTH, running) X(FLAG, starting)

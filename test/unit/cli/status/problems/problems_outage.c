@@ -131,13 +131,15 @@ static void test_a_node_that_hears_nobody_blames_nobody(void **)
     ROW(.vip = HELD VERDICT("unknown", "isolated"), .b = DEAD, .codes = "node_dead ",
         .is_isolated = true, .first = "cannot tell");
     ROW(.vip = SERVED ",'fell_silent':{'node':'b','count':3},'flapping':true", .b = DEAD,
-        .codes = "vip_flapping node_dead ", .first = "'vipgossip events'");
+        .codes = "node_dead vip_flapping ");
+    ROW(.vip = SERVED ",'fell_silent':{'node':'b','count':3},'flapping':true",
+        .b = "'state':'left'", .codes = "vip_flapping ", .first = "'vipgossip events'");
 }
 
 static void test_a_link_that_no_peer_can_test_is_no_outage(void **)
 {
     ROW(.vip = HELD "'cut_off':['a']," VERDICT("unknown", "link_untested"), .b = DEAD,
-        .is_isolated = true, .codes = "vip_unknown node_dead ");
+        .is_isolated = true, .codes = "node_dead vip_unknown ");
 }
 
 static void test_failed_probes_alone_blame_neither_side(void **)

@@ -118,6 +118,26 @@ static void test_a_vip_that_moves_again_and_again_names_who_causes_it(void **)
         STATUS_WARNING, "VIP v is flapping, because b keeps falling silent");
 }
 
+static void test_a_node_that_is_down_is_not_to_be_drained(void **)
+{
+    assert_said("{'node':'a','vips':[{'name':'v','holder':'a','flapping':true,'fell_silent':{"
+                "'node':'b','count':3}}],'nodes':[{'name':'b','state':'left'},"
+                "{'name':'c','state':'alive'}]}",
+                STATUS_WARNING, "falling silent: once b is back, check its power");
+}
+
+/* The tests above lack that time, as a daemon of the previous release does. */
+static void test_each_warning_about_flapping_says_when_it_ends(void **)
+{
+    assert_said("{'node':'a','vips':[{'name':'v','flapping':true,'flapping_ends_ms':19001}]}",
+                STATUS_WARNING, "v is flapping; this warning ends in 20 s if nothing changes: run");
+    assert_said("{'node':'a','checks':[{'name':'c','flapping':true,'flapping_ends_ms':80000}]}",
+                STATUS_WARNING, "c is flapping on a; this warning ends in 1 m 20 s");
+    assert_said("{'node':'a','nodes':[{'name':'b','state':'alive','flapping':true,"
+                "'flapping_ends_ms':40000}]}",
+                STATUS_WARNING, "coming back; this warning ends in 40 s");
+}
+
 #define NO_STANDBY(mode, nodes)                                  \
     "{'node':'a','vips':[{'name':'v','holder':'a','mode':'" mode \
     "','candidates':['a','b','c'],'no_standby_ms':10000}],'nodes':[" nodes "]}"
@@ -276,6 +296,8 @@ int main(void)
         cmocka_unit_test(test_a_node_with_another_key_than_all_others_says_so_of_itself),
         cmocka_unit_test(test_silence_of_all_others_points_at_this_host),
         cmocka_unit_test(test_a_vip_that_moves_again_and_again_names_who_causes_it),
+        cmocka_unit_test(test_a_node_that_is_down_is_not_to_be_drained),
+        cmocka_unit_test(test_each_warning_about_flapping_says_when_it_ends),
         cmocka_unit_test(test_no_standby_names_a_node_that_helps),
         cmocka_unit_test(test_a_silent_host_is_told_from_a_daemon_that_is_down),
         cmocka_unit_test(test_no_remedy_advises_a_reload_that_is_refused),

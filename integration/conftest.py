@@ -261,8 +261,8 @@ def serve():
     """Starts `vipgossip serve` for a node, and ends it whatever happens."""
     made = []
 
-    def start(node):
-        made.append(web.Serve(node))
+    def start(node, **options):
+        made.append(web.Serve(node, **options))
         return made[-1]
 
     yield start

@@ -2,32 +2,40 @@
 """`vipgossip serve` on loopback, and a browser that looks at its page."""
 import contextlib
 import http.client
+import json
 import os
+import pathlib
 import re
 import selectors
 import shutil
+import signal
 import socket
 import subprocess
 import tempfile
 import threading
 import time
+import urllib.parse
+import urllib.request
 
 from lab import paths, timing
 
 START_SECONDS = 10
 # Exceptions, console calls, and what the Content-Security-Policy blocked.
 PAGE_SOURCES = {"javascript", "console-api", "security"}
+# Its title is the time when its timer last ran.
+TIMER_PAGE = "data:text/html,<script>setInterval(() => document.title = Date.now(), 100)</script>"
 
 
 class Serve:
     """`vipgossip serve` for a node of the cluster. The control socket is a file: it can be asked
     from outside the namespace of the node."""
 
-    def __init__(self, node, *options, tool=(paths.TOOL,)):
+    def __init__(self, node, *options, tool=(paths.TOOL,), port=0):
         self.log = node.directory / "serve.log"
         with self.log.open("wb") as log:
             self.process = subprocess.Popen(
-                [*tool, "serve", "--listen", "127.0.0.1:0", "--socket", node.socket, *options],
+                [*tool, "serve", "--listen", f"127.0.0.1:{port}", "--socket", node.socket,
+                 *options],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         self.port = self.wait_port()
         self.url = f"http://127.0.0.1:{self.port}/"
@@ -56,6 +64,14 @@ class Serve:
         finally:
             connection.close()
 
+    @contextlib.contextmanager
+    def frozen(self):
+        self.process.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.process.send_signal(signal.SIGCONT)
+
     def close(self):
         """Its exit code."""
         if self.process.poll() is None:
@@ -64,11 +80,13 @@ class Serve:
 
 
 class Relay:
-    """A path to a server on loopback that can lose connections silently, as a firewall does."""
+    """A path to a server on loopback that can lose connections silently, as a firewall does, or
+    be slow."""
 
     def __init__(self, port):
         self.port = port
         self.drops = False  # whether new connections are lost too
+        self.delay_seconds = 0  # of each reply with a status
         self.peers = {}  # socket to socket, or to None once the connection is lost
         self.lock = threading.Lock()
         self.listener = socket.create_server(("127.0.0.1", 0))
@@ -97,6 +115,8 @@ class Relay:
         target = self.peers[source]
         with contextlib.suppress(OSError):
             if target and (data := source.recv(65536)):
+                if b"Content-Type: application/json" in data:
+                    time.sleep(self.delay_seconds)
                 target.sendall(data)
                 return
         self.selector.unregister(source)
@@ -120,6 +140,59 @@ class Relay:
             one.close()
 
 
+def chromium_flags(profile):
+    flags = ["headless=new", "disable-gpu", "disable-quic", "no-first-run",
+             "disable-background-networking", "disable-component-update", "disable-sync",
+             "disable-dev-shm-usage", f"user-data-dir={profile}"]
+    if os.geteuid() == 0:  # Chromium does not start as root otherwise
+        flags.append("no-sandbox")
+    return [f"--{flag}" for flag in flags]
+
+
+class UndrivenBrowser:
+    """Chromium without a driver, under which it would never throttle a hidden tab. It begins to do
+    so after a second instead of five minutes. Only the tabs' titles can be read."""
+
+    def __init__(self):
+        self.profile = pathlib.Path(tempfile.mkdtemp(prefix="vg-chromium-"))
+        self.process = subprocess.Popen(
+            ["chromium", *chromium_flags(self.profile), "--remote-debugging-port=0",
+             "--enable-features=IntensiveWakeUpThrottling:grace_period_seconds/1", "about:blank"],
+            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+    def ask(self, path, method="GET"):
+        file = self.profile / "DevToolsActivePort"
+        port, _ = timing.wait(lambda: file.exists() and file.read_text().split(), 60,
+                              lambda: time.sleep(0.05), lambda: "Chromium does not start")
+        request = urllib.request.Request(f"http://127.0.0.1:{port}/json/{path}", method=method)
+        with urllib.request.urlopen(request, timeout=30) as reply:
+            return json.load(reply)
+
+    def open(self, url):
+        """Opens a tab, which hides the others. Returns a function that reads its title."""
+        tab = self.ask(f"new?{urllib.parse.quote(url)}", "PUT")["id"]
+        return lambda: next(one["title"] for one in self.ask("list") if one["id"] == tab)
+
+    def hide_until_throttled(self):
+        """Hides all tabs, until the timer of one that was hidden last has not run for 5 s. Returns
+        a function that tells for how many seconds it has not run."""
+        title = self.open(TIMER_PAGE)
+        timing.wait(lambda: title().isdigit(), 30, lambda: time.sleep(0.05), title)
+        self.open("about:blank")
+
+        def idle_seconds():
+            return time.time() - int(title()) / 1000
+
+        timing.wait(lambda: idle_seconds() > 5, 90, lambda: time.sleep(0.2),
+                    lambda: "Chromium does not throttle a hidden tab")
+        return idle_seconds
+
+    def close(self):
+        self.process.terminate()
+        self.process.wait(30)
+        shutil.rmtree(self.profile, ignore_errors=True)
+
+
 class Browser:
     """Debian's Chromium without a window."""
 
@@ -129,15 +202,8 @@ class Browser:
         self.profile = tempfile.mkdtemp(prefix="vg-chromium-")
         options = webdriver.ChromeOptions()
         options.binary_location = shutil.which("chromium")
-        for flag in ("headless=new", "disable-gpu", "disable-quic", "no-first-run",
-                     "disable-background-networking", "disable-component-update", "disable-sync",
-                     "disable-dev-shm-usage", f"user-data-dir={self.profile}"):
-            options.add_argument(f"--{flag}")
-        if os.geteuid() == 0:  # Chromium does not start as root otherwise
-            options.add_argument("--no-sandbox")
-        # A hidden tab is slowed down as for a user, but after a second instead of five minutes.
-        options.add_experimental_option("excludeSwitches", ["disable-background-timer-throttling"])
-        options.add_argument("--enable-features=IntensiveWakeUpThrottling:grace_period_seconds/1")
+        for flag in chromium_flags(self.profile):
+            options.add_argument(flag)
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
         self.driver = webdriver.Chrome(service=Service(shutil.which("chromedriver")),
                                        options=options)
@@ -150,7 +216,7 @@ class Browser:
 
     def text(self, selector="body"):
         """What a person reads there."""
-        return self.run("return document.querySelector(arguments[0]).innerText", selector)
+        return self.run("return document.querySelector(arguments[0])?.innerText ?? ''", selector)
 
     def wait_text(self, selector, pattern, seconds=20):
         timing.wait(lambda: re.search(pattern, self.text(selector)), seconds,
@@ -168,6 +234,14 @@ class Browser:
         finally:
             self.driver.close()
             self.driver.switch_to.window(tab)
+
+    def tap(self, element):
+        x, y = self.run("""arguments[0].scrollIntoView({ block: 'center' });
+            const { x, y, width, height } = arguments[0].getBoundingClientRect();
+            return [x + width / 2, y + height / 2]""", element)
+        for kind, points in ("touchStart", [{"x": x, "y": y}]), ("touchEnd", []):
+            self.driver.execute_cdp_cmd("Input.dispatchTouchEvent",
+                                        {"type": kind, "touchPoints": points})
 
     def scheme(self, name):
         self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """The page of `vipgossip serve`, as a person meets it: in a browser, while things happen."""
 import contextlib
+import re
 import shutil
 import time
 import urllib.request
@@ -82,6 +83,27 @@ const clipped = [...document.querySelectorAll('#vips, #vips *')]
 facts = real;
 show();
 return clipped"""
+# The number of lines of each duration, at many widths.
+WRAPPED = """const found = [];
+for (let width = 200; width < 420; width += 3) {
+  document.body.style.width = `${width}px`;
+  const walker = document.createTreeWalker(document.querySelector('main'), NodeFilter.SHOW_TEXT);
+  while (walker.nextNode())
+    for (const match of walker.currentNode.data.matchAll(/\\b\\d+\\s[dhm]\\s\\d+\\s[hms]\\b/g)) {
+      const range = new Range();
+      range.setStart(walker.currentNode, match.index);
+      range.setEnd(walker.currentNode, match.index + match[0].length);
+      found.push(new Set([...range.getClientRects()].map(one => one.top)).size);
+    }
+}
+document.body.style.width = '';
+return found"""
+# Draws the page, for the rest of the script, as it would be 2 m 10 s into this problem.
+LATER = """facts.problem_parts[0].problem[0].text += ' for 2 m 10 s';
+facts.vips[0].since_ms = facts.vips[0].verdict_since_ms = 130e3;
+show();"""
+SIZES = """return [...document.querySelectorAll('button, summary')]
+    .map(one => Math.min(one.offsetWidth, one.offsetHeight))"""
 HELD_BY_N1 = r"^10\.77\.0\.100 is held by n1$"
 
 
@@ -246,7 +268,6 @@ def test_without_its_server_the_page_shows_no_green_picture(three, serve, browse
 def test_the_title_and_the_icon_follow_the_status_in_a_hidden_tab(three, page):
     page.run(WATCH_ICON)
     with page.hidden() as title:
-        time.sleep(15)  # until the browser runs a repeating timer only once a minute
         assert title().startswith("✓")
         three["n2"].stop_cleanly()
         three.wait_until(lambda: title().startswith("? Cannot connect"), "the title says so")
@@ -352,6 +373,63 @@ def test_what_a_check_says_stays_text(make_cluster, serve, browser):
     browser.wait_text("#problems", "<img src=x")
     assert browser.run("return document.images.length") == 0
     assert "broken" not in browser.run("return document.title")
+
+
+@pytest.mark.parametrize("command, output", [
+    (["/bin/ls", "/missing"], "cannot access '/missing'"),
+    (["/bin/sh", "-c", r"printf 'run \\376\\047reboot\\377\\047 or \\140halt\\140'; exit 1"],
+     "'reboot?' or `halt`")], ids=("quotes", "marks"))
+@timing.sensitive()
+def test_quotes_from_a_check_are_no_command(make_cluster, serve, browser, command, output):
+    cluster = make_cluster(2, check={"web": {"exec": command}}).start()
+    browser.open(serve(cluster["n1"]).url)
+    browser.wait_text("#problems", "repair the checked service.*" + re.escape(output))
+    assert browser.run("return document.querySelectorAll('#verdict :is(code, button)').length") == 0
+
+
+@timing.sensitive()
+def test_a_status_without_parts_is_all_text(three, page):
+    """An open page gets that after its server has gone back to release 1.7.0."""
+    three["n3"].kill()
+    page.wait_text("#problems", "nothing listens")
+    assert "run 'vipgossip doctor' on n3" in page.run(
+        "delete facts.problem_parts; show(); return at('problems').innerText")
+
+
+@timing.sensitive()
+def test_a_short_list_opens_by_keyboard_and_by_touch(make_cluster, serve, browser):
+    vips = {f"v{i}": {"address": [f"10.77.0.{110 + i}"]} for i in range(5)}
+    vips["web"] = {"address": [f"10.77.0.{100 + i}" for i in range(6)]}
+    cluster = make_cluster(2, vip=vips).start()
+    cluster.settle("n1")
+    cluster["n1"].drain()
+    browser.open(serve(cluster["n2"]).url)
+    browser.width(360)
+    browser.wait_text("#events", "and 4 more moved from n1 to n2")
+    for part, hidden in ("#vips", "10.77.0.105"), ("#nodes", "v3"), ("#events li", "v3"):
+        button = browser.driver.find_element("css selector", f"{part} .more")
+        holder = button.find_element("xpath", "..")
+        assert hidden not in holder.text and button.text.endswith(" more")
+        button.send_keys("\n")
+        assert hidden in holder.text and browser.driver.switch_to.active_element == button
+        browser.tap(button)
+        cluster.wait_until(lambda: hidden not in holder.text, "the list has closed")
+    browser.driver.find_element("css selector", "#lanes .more").send_keys("\n")
+    assert browser.run("return document.querySelectorAll('.lane.first').length") == 6
+    assert browser.run("return document.documentElement.scrollWidth") <= 360
+    assert min(browser.run(SIZES)) >= 44
+    browser.width(1200)
+    assert browser.complaints() == []
+
+
+@timing.sensitive()
+def test_on_a_phone_a_finger_fits_each_button_and_no_duration_wraps(three, page):
+    three["n3"].kill()
+    page.wait_text("#problems", "nothing listens")
+    page.width(360)
+    assert min(page.run(SIZES)) >= 44
+    assert set(page.run(LATER + WRAPPED)) == {1}
+    page.width(1200)
 
 
 @timing.sensitive()

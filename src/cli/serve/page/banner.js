@@ -11,31 +11,34 @@ const TABS = {
 
 let copied = null; // the command that was just copied
 
-function command(words) {
+function command(words, subject) {
   const label = words === copied ? 'Copied' : 'Copy';
   return make(
     'span',
-    { class: 'command' },
+    { class: 'command', 'data-key': `${subject}: ${words}` },
     make('code', null, words),
     make('button', { type: 'button', 'aria-label': `${label}: ${words}` }, label),
   );
 }
 
-/* Problems and remedies have their settings in backticks. */
-const SETTING = /`([a-z_]+(?: = [^`]+)?)`/g;
-const prose = words =>
-  words.split(SETTING).map((part, i) => (i % 2 ? make('code', null, part) : part));
+const prose = (parts, subject) =>
+  parts.map(({ kind, text }) => {
+    if (kind === 'command') return command(text, subject);
+    return kind === 'setting' ? make('code', null, text) : unbroken(text);
+  });
 
-/* A remedy has its commands in single quotes. */
-function remedyLine(remedy) {
-  const parts = remedy.split(/\B'([^']+)'\B/).map((part, i) => (i % 2 ? command : prose)(part));
-  return make('p', { class: 'remedy' }, make('b', null, 'Fix: '), parts);
+/* Identifies a problem while its counts, its durations and even its cause change. */
+const subjectOf = ({ headline }) =>
+  asText(headline).replace(/(?<!\S)\d[\d.]* (?:[mu]s|[dhms%]|times)(?!\w) ?/g, '');
+
+function explanation(problem) {
+  const { cause = [], remedy = [] } = problem;
+  const fix = [make('b', null, 'Fix: '), prose(remedy, subjectOf(problem))];
+  return [
+    cause.length > 0 && make('p', { class: 'cause' }, prose(cause)),
+    remedy.length > 0 && make('p', { class: 'remedy' }, fix),
+  ];
 }
-
-const explanation = ({ cause, remedy }) => [
-  Boolean(cause) && make('p', { class: 'cause' }, prose(cause)),
-  Boolean(remedy) && remedyLine(remedy),
-];
 
 function showTab(tone, headline) {
   const { mark, colour } = TABS[tone];
@@ -43,17 +46,17 @@ function showTab(tone, headline) {
     `data:image/svg+xml,<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 48 48'>` +
     `<rect width='48' height='48' rx='12' fill='%23${colour}'/><path d='${SIGNS[tone]}' ` +
     `fill='none' stroke='white' stroke-width='6' stroke-linecap='round'/></svg>`;
-  document.title = `${mark} ${headline.replace(SETTING, '$1')} · vipgossip`;
+  document.title = `${mark} ${asText(headline)} · vipgossip`;
   if (at('icon').getAttribute('href') !== icon) at('icon').setAttribute('href', icon);
 }
 
 function showBanner(age) {
-  const { tone, level, items, detail } = banner(age);
+  const { tone, level, items, detail = [] } = banner(age);
   const [first, ...others] = items;
   const more = others.map(one =>
     make(
       'li',
-      { class: one.level === 'warning' && 'warn' },
+      { class: one.level === 'warning' && 'warn', 'data-key': subjectOf(one) },
       make('h2', null, prose(one.headline)),
       explanation(one),
     ),
@@ -65,7 +68,7 @@ function showBanner(age) {
     explanation(first),
     more.length > 0 && folded('ul', more, PROBLEMS_SHOWN, 'more problem'),
   ]);
-  fill(at('detail'), [detail ? make('span', null, detail) : null]);
+  fill(at('detail'), [detail.length > 0 && make('span', null, detail)]);
   showTab(tone, first.headline);
 }
 

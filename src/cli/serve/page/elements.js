@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Builds elements without parsing HTML, and updates only what differs. */
 const present = children =>
-  children.flat(2).filter(child => child !== null && child !== undefined && child !== false);
+  children.flat(Infinity).filter(child => child !== null && child !== undefined && child !== false);
 
 /* Creates an HTML element, or an SVG one for a name like "svg:line". Strings become text nodes. */
 function make(name, attributes, ...children) {
@@ -18,26 +18,50 @@ function make(name, attributes, ...children) {
   return element;
 }
 
-/* Makes `old` equal to `next` and touches only what differs: the selection and the focus
- * survive, and a screen reader hears only what is new. */
-function morph(old, next) {
-  if (old.isEqualNode(next)) return;
-  if (old.nodeType !== next.nodeType || old.nodeName !== next.nodeName)
-    return void old.replaceWith(next);
-  if (old.nodeType !== 1) return void (old.data = next.data);
+/* Makes `old` equal to `next`, and touches only what differs. */
+function morph(old, next, keyed) {
+  if (old.nodeType === Node.TEXT_NODE) {
+    if (old.data !== next.data) old.data = next.data;
+    return old;
+  }
   for (const { name } of [...old.attributes])
     if (name !== 'style' && name !== 'open' && !next.hasAttribute(name)) old.removeAttribute(name);
   for (const { name, value } of next.attributes)
     if (name !== 'style' && old.getAttribute(name) !== value) old.setAttribute(name, value);
   if (old.style.cssText !== next.style.cssText) old.style.cssText = next.style.cssText;
-  fill(old, [...next.childNodes]);
+  arrange(old, [...next.childNodes], keyed);
+  return old;
 }
 
-function fill(parent, children) {
-  const old = [...parent.childNodes];
-  const next = present(children);
-  next.forEach((child, i) => (old[i] ? morph(old[i], child) : parent.append(child)));
-  old.slice(next.length).forEach(child => child.remove());
+/* Gives `parent` these children. One with a key reuses the element of that key in `keyed`, wherever
+ * that was. Any other reuses the next child of its type that has no key. */
+function arrange(parent, children, keyed) {
+  const spare = [...parent.childNodes].filter(child => !child.dataset?.key);
+  const reuse = child => {
+    if (child.dataset?.key) return keyed.get(child.dataset.key)?.shift();
+    const index = spare.findIndex(old => old.nodeName === child.nodeName);
+    return index < 0 ? null : spare.splice(index, 1)[0];
+  };
+  const wanted = children.map(child => morph(reuse(child) ?? child, child, keyed));
+  for (const child of [...parent.childNodes]) if (!wanted.includes(child)) child.remove();
+  wanted.forEach((child, i) => {
+    if (parent.childNodes[i] !== child) parent.insertBefore(child, parent.childNodes[i] ?? null);
+  });
+}
+
+/* Updates the content of `root`. The focus, the selection and an open fold stay with their subject,
+ * and a screen reader hears only what is new. Every control needs a `data-key` that says what it
+ * does, so that it never turns into another one. */
+function fill(root, children) {
+  const focused = root.contains(document.activeElement) ? document.activeElement : null;
+  const keyed = new Map();
+  for (const old of root.querySelectorAll('[data-key]'))
+    keyed.set(old.dataset.key, [...(keyed.get(old.dataset.key) ?? []), old]);
+  arrange(root, present(children), keyed);
+  if (!focused?.isConnected || focused === document.activeElement) return;
+  /* The element has moved, perhaps into a fold. */
+  if (!focused.matches('summary')) focused.closest('details')?.setAttribute('open', '');
+  focused.focus({ preventScroll: true });
 }
 
 const text = (element, words) => {
@@ -65,17 +89,46 @@ const sign = tone =>
 const badge = (tone, words) =>
   make('span', { class: `state ${tone}` }, sign(tone), make('span', null, words));
 
+/* Keeps each duration in the text on one line. */
+const unbroken = words =>
+  words.split(DURATION).map((part, i) => (i % 2 ? make('span', { class: 'whole' }, part) : part));
+
 /* A list whose items beyond `most` are folded away. */
 function folded(tag, items, most, noun) {
   const rest = items.slice(most);
+  const summary = make('summary', null, count(rest.length, noun));
   return [
     make(tag, null, items.slice(0, most)),
-    rest.length > 0 &&
-      make('details', null, make('summary', null, count(rest.length, noun)), make(tag, null, rest)),
+    rest.length > 0 && make('details', { 'data-key': noun }, summary, make(tag, null, rest)),
   ];
 }
 
-/* `rows` are lists of cells. A column without any content is left out. */
+const opened = new Set(); // the keys of the lists that are shown in full
+
+/* A button that shows the rest of a list, and hides it again. */
+function opener(key, words) {
+  const isOpen = opened.has(key);
+  const attributes = { type: 'button', class: 'more', 'data-key': key };
+  const label = isOpen ? '(fewer)' : words;
+  return make('button', { ...attributes, 'aria-expanded': `${isOpen}` }, label);
+}
+
+function toggle(event) {
+  const key = event.target.closest('button.more')?.dataset.key;
+  if (!key) return;
+  if (!opened.delete(key)) opened.add(key);
+  show();
+}
+
+/* Shows "a, b and 3 more", which opens to all names. `key` names the list within the page. */
+function shortList(names, key, most = 3) {
+  if (names.length <= most) return list(names);
+  const start = opened.has(key) ? `${list(names)} ` : `${names.slice(0, most - 1).join(', ')} and `;
+  return [start, opener(key, `${names.length - most + 1} more`)];
+}
+
+/* `rows` are lists of cells, the first of which begins with a unique name. A column without any
+ * content is left out. */
 function table(headings, rows) {
   const filled = cell => present([cell]).length > 0;
   const columns = [...headings.keys()].filter(i => rows.some(row => filled(row[i])));
@@ -84,7 +137,8 @@ function table(headings, rows) {
       ? make('th', { scope: 'row' }, row[i])
       : make('td', { 'data-label': headings[i] }, row[i]);
   const heading = i => make('th', { scope: 'col' }, headings[i]);
-  const line = row => make('tr', null, columns.map(cell.bind(null, row)));
+  const line = row =>
+    make('tr', { 'data-key': present([row[0]])[0] }, columns.map(cell.bind(null, row)));
   return [
     make('thead', null, make('tr', null, columns.map(heading))),
     make('tbody', null, rows.map(line)),

@@ -110,19 +110,23 @@ function merged(all) {
   return groups;
 }
 
+/* Stands for the VIPs in a title. No name contains a line break. */
+const VIPS = '\n';
+
 function eventLine({ event, vips }) {
-  const subject = { vip: list(vips, 3), is: vips.length > 1 ? 'are' : 'is' };
+  const subject = { vip: vips.length ? VIPS : '', is: vips.length > 1 ? 'are' : 'is' };
   const title = (TITLES[event.kind] || anyTitle)({ ...event, ...subject });
+  if (!title) return null;
+  const key = JSON.stringify(event);
+  const [tone, words] = title;
+  const named = words.split(VIPS).map((part, i) => [i > 0 && shortList(vips, `of ${key}`), part]);
   const reason = [because(event), event.detail, event.error, event.mac].filter(Boolean);
-  return (
-    title &&
-    make(
-      'li',
-      { title: vips.length > 3 && vips.join(', ') },
-      make('time', { class: 'soft', datetime: event.time }, clock(event.at)),
-      badge(...title),
-      make('div', { class: 'reason soft' }, reason.join(' · ')),
-    )
+  return make(
+    'li',
+    { 'data-key': key },
+    make('time', { class: 'soft', datetime: event.time }, clock(event.at)),
+    badge(tone, named),
+    make('div', { class: 'reason soft' }, unbroken(reason.join(' · '))),
   );
 }
 

@@ -82,12 +82,14 @@ function brokenPaths() {
       (one.self && other.path !== 'direct'));
   const lines = live.map(node => {
     const names = live.filter(other => misses(node, other)).map(other => other.name);
-    return names.length > 0 && `${node.name} does not hear ${list(names, 8)} directly`;
+    const unheard = shortList(names, `unheard by ${node.name}`, 8);
+    return names.length > 0 && [`${node.name} does not hear `, unheard, ' directly'];
   });
   const lossy = live
     .filter(node => node.path === 'direct' && node.loss_percent >= LOSS_PERCENT)
     .map(node => `${node.name} (${percent(node.loss_percent)})`);
-  return present([...lines, lossy.length > 0 && `${here()} loses packets from ${list(lossy, 8)}`]);
+  const loss = [`${here()} loses packets from `, shortList(lossy, 'lossy', 8)];
+  return [...lines, lossy.length > 0 && loss].filter(Boolean);
 }
 
 /* Says in one sentence how the VIPs are doing. */
@@ -99,7 +101,8 @@ function overview() {
   const worst = `${addressOf(vips[0])}${service} is ${describe(vips[0]).words}`;
   if (wrong > 1) return `${worst} (${wrong} of ${vips.length} VIPs are affected)`;
   if (wrong === 1 || vips.length === 1) return worst;
-  const holders = list([...new Set(vips.map(vip => vip.holder))], 3);
+  const names = [...new Set(vips.map(vip => vip.holder))];
+  const holders = names.length > 3 ? count(names.length, 'node') : list(names);
   return `${vips.length === 2 ? 'Both' : `All ${vips.length}`} VIPs are held by ${holders}`;
 }
 
@@ -113,29 +116,30 @@ function outlook() {
     held.every(vip => vip.holder === first.holder && vip.next === first.next);
   const named = (test, one, many) => {
     const names = facts.nodes.filter(test).map(node => node.name);
-    return names.length > 0 && `${list(names)} ${names.length === 1 ? one : many}.`;
+    return names.length > 0 && [shortList(names, many, 4), ` ${names.length === 1 ? one : many}.`];
   };
-  return present([
+  const which = alone.length < held.length && [' ', shortList(alone, 'unprotected', 4)];
+  const sentences = [
     alike && !alone.length && `If ${first.holder} fails, ${first.next} takes over.`,
-    alone.length > 0 &&
-      `No other node is ready to take over${alone.length < held.length ? ` ${list(alone)}` : ''}.`,
+    alone.length > 0 && ['No other node is ready to take over', which, '.'],
     named(node => isLive(node) && node.drained, 'is drained', 'are drained'),
     named(node => node.state === 'left', 'was shut down', 'were shut down'),
-  ]).join(' ');
+  ];
+  return sentences.filter(Boolean).map((sentence, i) => [i > 0 && ' ', sentence]);
 }
 
 /* Returns what the banner says. The first of `items` is the page's headline: the worst problem,
  * if there is one. Level and problems are those of `vipgossip status`. */
 function banner(age) {
-  const item = (problem, remedy, level) => ({ ...headlineOf(problem), remedy, level });
+  const item = ({ problem, remedy }, level) => ({ ...headlineOf(problem), remedy, level });
   if (lost)
     return {
       tone: 'lost',
       level: 'UNKNOWN',
-      items: [item(lost.problem, lost.remedy)],
+      items: [item(lost)],
       detail:
         'Another node may be serving the VIPs: check its page.' +
-        (facts ? ` The state below is from ${clock(Date.now() + wall - age)}.` : ''),
+        (facts ? ` The state below is from ${dateAndClock(Date.now() + wall - age)}.` : ''),
     };
   const level = facts.status.toUpperCase();
   const [worst] = sorted(inUse());
@@ -145,19 +149,19 @@ function banner(age) {
       tone: facts.status === 'warning' ? 'warn' : 'bad',
       level,
       items: facts.problems
-        .map((problem, i) => item(problem, facts.problem_remedies[i], facts.problem_levels[i]))
+        .map((_, i) => item(problemOf(facts, i), facts.problem_levels[i]))
         .filter((_, i) => !facts.problem_folded[i]),
-      detail: !facts.starting && !facts.waits_for && badge(vipTone, overview()),
+      detail: facts.starting || facts.waits_for ? [] : [badge(vipTone, overview())],
     };
   if (facts.starting)
     return {
       tone: 'idle',
       level,
-      items: [{ headline: capital(`${here()} is starting`) }],
+      items: [{ headline: asParts(capital(`${here()} is starting`)) }],
       detail: 'It looks for its peers before it claims a VIP.',
     };
   const tone = vipTone === 'good' ? 'good' : 'idle';
-  return { tone, level, items: [{ headline: overview() }], detail: outlook() };
+  return { tone, level, items: [{ headline: asParts(overview()) }], detail: outlook() };
 }
 
 /* Returns why a VIP has its holder, preferably from the event of that move. */

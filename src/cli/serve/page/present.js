@@ -2,15 +2,19 @@
 /* Keeps the page current: polls the status each second, and at once after an event. */
 const POLL_MS = 1000;
 const STALE_MS = 6000; // well above the server's KEEPALIVE_MS
+const REPLY_MS = 5000; // longer than the server waits for the daemon
+const CLOCKS_AGREE_MS = 3000;
+
+const lostFor = problem => ({ problem: asParts(problem), remedy: [] });
 
 function noServer() {
-  const remedy =
-    facts && facts.container
-      ? 'check the container that serves this page'
-      : "run 'systemctl status vipgossip-serve'";
+  const first = asParts(`check that ${here()} is up and reachable, then `);
+  const step = facts?.container
+    ? asParts('check the container that serves this page')
+    : [...asParts('run '), { kind: 'command', text: 'systemctl status vipgossip-serve' }];
   return {
-    problem: 'vipgossip serve is not responding',
-    remedy: `check that ${here()} is up and reachable, then ${remedy} there`,
+    problem: asParts('vipgossip serve is not responding'),
+    remedy: [...first, ...step, ...asParts(' there')],
   };
 }
 
@@ -22,8 +26,7 @@ async function refusal(response) {
 
 function show() {
   const age = facts ? performance.now() - heard : 0;
-  if (facts && age > STALE_MS && !lost)
-    lost = { problem: 'waiting for a status update', remedy: '' };
+  if (facts && age > STALE_MS && !lost) lost = lostFor('waiting for a status update');
   if (!facts && !lost) return;
   document.body.toggleAttribute('data-lost', Boolean(lost));
   text(at('live'), lost ? 'disconnected' : eventsLost ? 'events unavailable' : 'live');
@@ -37,33 +40,53 @@ function show() {
   showEvents(now);
 }
 
+/* Like setTimeout(), but also on time in a hidden tab. There a browser runs a chain of timers only
+ * once a minute, and AbortSignal.timeout() too. A message ends the chain. */
+function later(action, ms) {
+  return setTimeout(() => {
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = () => {
+      port1.close();
+      action();
+    };
+    port2.postMessage(null);
+  }, ms);
+}
+
+/* The server read its clock, in whole seconds, at some time between the request and the reply.
+ * That gives a range for `wall`, which changes only if it is outside. */
+function compareClocks(response, sent) {
+  const date = Date.parse(response.headers.get('Date'));
+  const [least, most] = [date - Date.now(), date + 1000 - sent];
+  if (Number.isNaN(date)) return;
+  wall = Math.min(Math.max(wall, least), most);
+  if (Math.abs(wall) < CLOCKS_AGREE_MS) wall = 0;
+}
+
 async function look() {
+  const request = new AbortController();
+  const deadline = later(() => request.abort(), REPLY_MS);
+  const sent = Date.now();
   try {
-    const response = await fetch('status', {
-      cache: 'no-store',
-      signal: AbortSignal.timeout(5000),
-    });
-    wall = Date.parse(response.headers.get('Date')) + 500 - Date.now() || 0;
-    if (Math.abs(wall) < 3000) wall = 0;
+    const response = await fetch('status', { cache: 'no-store', signal: request.signal });
+    compareClocks(response, sent);
     if (response.headers.get('Content-Type') === 'application/json') {
       const answer = await response.json();
-      lost = answer.vips
-        ? null
-        : { problem: answer.problems[0], remedy: answer.problem_remedies[0] };
+      lost = answer.vips ? null : problemOf(answer, 0);
       if (!lost) [facts, heard] = [answer, performance.now()];
     } else {
       const problem = await refusal(response);
-      lost = problem ? { problem, remedy: '' } : noServer();
+      lost = problem ? lostFor(problem) : noServer();
     }
   } catch {
     lost = noServer();
   }
+  clearTimeout(deadline);
   show();
 }
 
 /* Sends one request at a time, and another at once if an event arrives meanwhile. It polls in a
- * hidden tab too, for the title and the icon. A browser runs setInterval() only once a minute
- * there, but does not slow down a timer that a response has started. */
+ * hidden tab too, for the title and the icon. */
 let looking = false;
 let again = false;
 async function refresh() {
@@ -73,7 +96,20 @@ async function refresh() {
   looking = true;
   await look();
   looking = false;
-  refresh.next = setTimeout(refresh, again ? 0 : POLL_MS);
+  refresh.next = later(refresh, again ? 0 : POLL_MS);
+}
+
+/* Shows the events of a stream once it has repeated those that are shown, or has no more. Part of
+ * the history would remove lines, with their focus. */
+function adopt(received) {
+  const take = () => ([events, eventsLost] = [received, '']);
+  clearTimeout(adopt.soon);
+  if (events === received || received.at(-1).at >= (events.at(-1)?.at ?? 0)) {
+    take();
+    adopt.soon = setTimeout(refresh, 30);
+  } else {
+    adopt.soon = setTimeout(take, POLL_MS);
+  }
 }
 
 /* Reads one event stream until it ends, and returns the reason if the server refuses it. The server
@@ -92,9 +128,7 @@ async function readEvents(signal, onData) {
     for (const line of lines.filter(one => one.startsWith('data:'))) {
       const event = JSON.parse(line.slice('data:'.length));
       received.push({ ...event, at: Date.parse(event.time) });
-      [events, eventsLost] = [received, ''];
-      clearTimeout(readEvents.soon);
-      readEvents.soon = setTimeout(refresh, 30);
+      adopt(received);
     }
   }
   return '';
@@ -128,9 +162,10 @@ document.addEventListener('visibilitychange', () => {
 });
 /* A frozen tab runs no script, so its title must not go on saying that all is well. */
 document.addEventListener('freeze', () => {
-  lost = { problem: 'the browser has paused this tab', remedy: '' };
+  lost = lostFor('the browser has paused this tab');
   show();
 });
 at('problems').addEventListener('click', copy);
+document.addEventListener('click', toggle);
 refresh();
 follow();

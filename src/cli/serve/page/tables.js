@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The present state: VIPs, nodes, broken network paths and checks. */
-const note = words => Boolean(words) && make('div', { class: 'small soft' }, words);
+const note = words => Boolean(words) && make('div', { class: 'small soft' }, unbroken(words));
 const fact = (name, words) => make('div', null, make('dt', null, name), make('dd', null, words));
 const COUNT_CAPPED = 65534; /* that many connections, or more */
 
@@ -10,6 +10,7 @@ function vipFacts(vip) {
       `${number >= COUNT_CAPPED ? 'at least ' : ''}${count(number, 'connection')} on ${node}`,
   );
   const [reached, missed] = [vip.verified_by || [], vip.unverified_by || []];
+  const missing = shortList(missed, `${vip.name} missed`);
   const isUnfit = vip.holder && vip.next && (vip.standbys === 0 || missed.includes(vip.next));
   const lacksStandby = isUnprotected(vip) && !vip.verdict_intended;
   return make(
@@ -25,10 +26,9 @@ function vipFacts(vip) {
     fact('Next', isUnfit ? badge('warn', `${vip.next}, not ready`) : vip.next || 'no other node'),
     Number.isInteger(vip.standbys) &&
       fact('Standbys', lacksStandby ? badge('warn', '0') : String(vip.standbys)),
-    reached.length > 0 && fact('Verified by', list(reached, 3)),
-    missed.length > 0 &&
-      fact('Not reached by', badge(reached.length ? 'warn' : 'bad', list(missed, 3))),
-    kept.length > 0 && fact('Kept', list(kept)),
+    reached.length > 0 && fact('Verified by', shortList(reached, `${vip.name} reached`)),
+    missed.length > 0 && fact('Not reached by', badge(reached.length ? 'warn' : 'bad', missing)),
+    kept.length > 0 && fact('Kept', shortList(kept, `${vip.name} kept`, 4)),
   );
 }
 
@@ -57,7 +57,8 @@ function vipState(vip, age) {
     cause && `for ${span(vip.verdict_since_ms + age)}`,
     vip.holder && !isUnprotected(vip) && `held by ${list(holdersOf(vip))}`,
   ]);
-  return [badge(tone, words), cause && make('div', null, cause), note(remarks.join(' · '))];
+  const reason = cause && make('div', null, unbroken(cause));
+  return [badge(tone, words), reason, note(remarks.join(' · '))];
 }
 
 function vipRow(vip, age) {
@@ -70,14 +71,14 @@ function vipRow(vip, age) {
   ]);
   return make(
     'li',
-    null,
+    { 'data-key': vip.name },
     make(
       'div',
       null,
       addressHeading(vip),
       serviceOf(vip) && make('div', { class: 'name' }, serviceOf(vip)),
       others.length > 0 &&
-        make('div', { class: 'others', title: others.join(' ') }, list(others, 3)),
+        make('div', { class: 'others' }, shortList(others, `${vip.name} addresses`)),
       note(about.join(' · ')),
     ),
     make('div', null, vipState(vip, age)),
@@ -101,7 +102,8 @@ function priorityOf(node) {
   const differing = Object.entries(node.effective_priority || {})
     .filter(([, priority]) => priority !== null && priority !== node.priority)
     .map(([vip, priority]) => `${vip}\xa0${priority}`);
-  return differing.length ? `${node.priority} (${list(differing, 3)})` : String(node.priority);
+  if (!differing.length) return String(node.priority);
+  return [`${node.priority} (`, shortList(differing, `${node.name} priorities`), ')'];
 }
 
 function nodeRow(node, age) {
@@ -113,7 +115,7 @@ function nodeRow(node, age) {
   return [
     [node.name, node.self && [' ', make('span', { class: 'tag' }, 'this node')]].flat(),
     [badge(tone, words), remark && [' ', make('span', { class: 'small soft' }, remark)]].flat(),
-    held.length > 0 && list(held, 3),
+    held.length > 0 && shortList(held, `${node.name} holds`),
     /* A node that is configured by variables is named by its address. */
     addresses.some(address => address !== node.name) && addresses.join(', '),
     priorityOf(node),
@@ -145,7 +147,7 @@ const checkRow = (check, age) => [
   checkState(check),
   check.kind,
   span(check.since_ms + age),
-  check.detail || null,
+  check.detail ? unbroken(check.detail) : null,
 ];
 
 function showTables(age) {

@@ -63,7 +63,7 @@ function lanes({ vip, all }, start, now) {
   return [...new Set(shown.map(one => one.label))].map((label, i) =>
     make(
       'div',
-      { class: i === 0 ? 'lane first' : 'lane' },
+      { class: i === 0 ? 'lane first' : 'lane', 'aria-hidden': 'true' },
       make('b', null, i === 0 && vip.name),
       make('span', null, label),
       make('div', { class: 'track' }, shown.filter(one => one.label === label).map(bar)),
@@ -76,7 +76,7 @@ function axis(start, now) {
   const time = ms => new Date(ms - wall).toLocaleTimeString([], format);
   const labels = [time(start), time((start + now) / 2), lost ? time(now) : 'now'];
   const marks = labels.map(label => make('span', null, label));
-  return make('div', { class: 'axis soft' }, marks);
+  return make('div', { class: 'axis soft', 'aria-hidden': 'true' }, marks);
 }
 
 function showTimeline(now) {
@@ -86,11 +86,12 @@ function showTimeline(now) {
   const first = Math.min(...changed.map(({ all }) => firstChange(all)));
   const start = now - (WINDOWS.find(length => first > now - 0.9 * length) || HOUR);
   const more = changed.length - TIMELINES_MAX;
+  const shown = opened.has('lanes') ? changed : changed.slice(0, TIMELINES_MAX);
   /* Without the latest events, the last holder's lane would go on. */
   at('lanes').hidden = !changed.length || (Boolean(eventsLost) && !lost);
   fill(at('lanes'), [
-    changed.slice(0, TIMELINES_MAX).map(one => lanes(one, start, now)),
+    shown.map(one => lanes(one, start, now)),
     axis(start, now),
-    more > 0 && make('div', { class: 'axis soft' }, `${count(more, 'more VIP')} changed.`),
+    more > 0 && make('div', { class: 'axis soft' }, opener('lanes', count(more, 'more VIP'))),
   ]);
 }

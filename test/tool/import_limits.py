@@ -47,6 +47,9 @@ class Limits(Conversions):
                 (lambda n: repeat("@h{} a\n", n) + VIP, 64, "64 hosts"),
                 (lambda n: f"a {'b' * n}\n{VIP}", 16381, "16 KiB"),
                 (lambda n: f"include {'{a,b}' * n}\n{VIP}", 8, "256 files"),
+                (lambda n: f"include {'{' * n}a{'}' * n}\n{VIP}", 32, "32 levels"),
+                (lambda n: "a {\n" * n + "}\n" * n + VIP, 16, "16 levels"),
+                (lambda n: repeat("include absent{}\n", n) + VIP, 4096, "4096 patterns"),
                 (lambda n: instance(repeat("{address}\n", n)), 1000, "1000 addresses"),
                 (lambda n: instance("10.1.0.9", inside="virtual_routes {\n" + repeat(
                     "{address}/32 dev eth0\n", n) + "}"), 64, "64 routes"),
@@ -61,6 +64,9 @@ class Limits(Conversions):
     def test_oversized_input_gets_a_quick_and_true_answer(self):
         (self.directory / "large").write_text("#" * 2**21)
         (self.directory / "loop").write_text("include loop\n")
+        for i in range(256):
+            (self.directory / "parts" / str(i)).mkdir(parents=True)
+            (self.directory / "parts" / str(i) / "empty").touch()
         variables = "KEEPALIVED_VIRTUAL_IPS: 10.1.0.9\n"
         for text, limit in (
                 ("a b\n" * 250000 + VIP, "32 MiB"),
@@ -73,7 +79,15 @@ class Limits(Conversions):
                  "64 peers"),
                 (f"include {'{a,b}' * 30}\n{VIP}", "256 files"),
                 (f"include {'{' * 30}a{',b}' * 30}\n{VIP}", "256 files"),
-                (f"~SEQ(I, 19000) include {'{a,b}' * 8}\n{VIP}", "20000 lines"),
+                (f"~SEQ(I, 19000) include {'{a,b}' * 8}\n{VIP}", "4096 patterns"),
+                (f"~SEQ(I, 30000) a\n{VIP}", "20000 lines"),
+                (f"include {'{' * 7000}a{'}' * 7000}\n{VIP}", "32 levels"),
+                (f"include {'*/' * 7000}a\n{VIP}", "32 levels"),
+                ("a {\n" * 100000 + VIP, "16 levels"),
+                ("{\n" * 100000 + VIP, "16 levels"),
+                ("include parts/*/empty\n" * 4000 + VIP, "4096 patterns"),
+                (repeat("include absent{}\n", 40000) + VIP, "4096 patterns"),
+                (f"include parts/{'*/../' * 8}absent\n{VIP}", "4096 patterns"),
                 (f"{VIP}include large\n", "large: the file is larger than 1 MiB"),
                 (f"{VIP}include loop\n", "24 levels")):
             with self.subTest(text[:40]):

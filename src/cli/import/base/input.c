@@ -18,6 +18,8 @@
 
 #define PIPE_WAIT_MS 10000
 
+#define WILDCARDS "*?[\\" /* glob() searches a directory for an escaped name too */
+
 #define TYPOGRAPHIC_QUOTES "\u201c\u201d\u201e\u00ab\u00bb\u2018\u2019\u201a"
 #define TYPOGRAPHIC_DASHES "\u2010\u2011\u2012\u2013\u2014\u2212"
 
@@ -170,12 +172,31 @@ const char *include_directory(struct arena *arena, const char *path)
     return arena_text(arena, path, slash == path ? 1 : (size_t)(slash - path));
 }
 
+/* Counts the directories that wildcards lead through, level by level. Their number can grow
+ * exponentially, and glob() cannot be interrupted. Returns false past the limit. */
+static bool visit_directories(struct arena *arena, const char *pattern, unsigned *visits)
+{
+    for (const char *slash = strchr(pattern + strcspn(pattern, WILDCARDS), '/');
+         slash != nullptr && *visits <= INCLUDE_VISITS_MAX; slash = strchr(slash + 1, '/')) {
+        glob_t found;
+
+        if (glob(arena_text(arena, pattern, (size_t)(slash - pattern) + 1),
+                 GLOB_BRACE | GLOB_NOSORT, nullptr, &found) != 0)
+            continue;
+        *visits += (unsigned)found.gl_pathc;
+        globfree(&found);
+    }
+    return *visits <= INCLUDE_VISITS_MAX;
+}
+
 static void add_matches(struct arena *arena, const char *pattern, struct include_files *ret)
 {
     glob_t found;
 
-    if (glob(pattern, GLOB_BRACE, nullptr, &found) != 0)
+    if (!visit_directories(arena, pattern, &ret->visits) ||
+        glob(pattern, GLOB_BRACE, nullptr, &found) != 0)
         return;
+    ret->visits += (unsigned)found.gl_pathc;
     ret->is_too_many = found.gl_pathc > INCLUDE_FILES_MAX;
     for (size_t i = 0; i < found.gl_pathc && ret->count < INCLUDE_FILES_MAX; i++)
         ret->paths[ret->count++] = arena_text(arena, found.gl_pathv[i], strlen(found.gl_pathv[i]));
@@ -197,7 +218,8 @@ static void find_copy(struct arena *arena, const char *directory, const char *be
     add_matches(arena, arena_format(arena, "%s/%s", directory, flat), ret);
 }
 
-unsigned include_count_choices(const char *pattern)
+/* Returns about how many names the braces in `pattern` stand for, and stops past the limit. */
+static unsigned count_choices(const char *pattern)
 {
     unsigned ret = 1;
     unsigned choices = 1;
@@ -212,6 +234,17 @@ unsigned include_count_choices(const char *pattern)
     return ret;
 }
 
+/* Returns about how deeply glob() would recurse. */
+static unsigned count_levels(const char *pattern)
+{
+    const char *wildcard = pattern + strcspn(pattern, WILDCARDS);
+    unsigned ret = 0;
+
+    for (const char *at = pattern; *at != '\0'; at++)
+        ret += *at == '{' || (*at == '/' && at > wildcard) ? 1 : 0;
+    return ret;
+}
+
 void include_find(struct arena *arena, const struct include_base *base, const char *pattern,
                   struct include_files *ret)
 {
@@ -220,8 +253,10 @@ void include_find(struct arena *arena, const struct include_base *base, const ch
         arena_text(arena, pattern + quotes, strcspn(pattern + quotes, quotes > 0 ? "\"'" : ""));
 
     ret->count = 0;
-    ret->is_too_many = include_count_choices(path) > INCLUDE_FILES_MAX;
-    if (base->directory == nullptr || ret->is_too_many)
+    ret->visits = count_choices(path);
+    ret->is_too_many = ret->visits > INCLUDE_FILES_MAX;
+    ret->is_too_deep = count_levels(path) > INCLUDE_LEVELS_MAX;
+    if (base->directory == nullptr || ret->is_too_many || ret->is_too_deep)
         return;
     if (base->root != nullptr) {
         add_matches(arena,

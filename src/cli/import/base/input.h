@@ -24,12 +24,16 @@ const char *source_clean(struct arena *arena, const char *bytes);
  * remark that begins with // is skipped. */
 const char *source_find_misprint(struct arena *arena, const char *line, unsigned words);
 
-#define INCLUDE_FILES_MAX 256
+constexpr unsigned INCLUDE_FILES_MAX = 256;   /* that one pattern stands for */
+constexpr unsigned INCLUDE_LEVELS_MAX = 32;   /* braces, and directories after a wildcard */
+constexpr unsigned INCLUDE_VISITS_MAX = 4096; /* for all includes of a configuration */
 
 struct include_files {
     const char *paths[INCLUDE_FILES_MAX];
     unsigned count;
-    bool is_too_many; /* the pattern, or its braces alone, exceed the limit */
+    unsigned visits;  /* the names that were searched for, and the files and directories found */
+    bool is_too_many; /* the pattern, or its braces alone, exceed INCLUDE_FILES_MAX */
+    bool is_too_deep; /* the pattern exceeds INCLUDE_LEVELS_MAX */
 };
 
 /* Where included files are searched. */
@@ -50,11 +54,8 @@ const char *include_pattern(const char *line);
 /* Returns the directory in which the includes of `path` are searched, or nullptr for a pipe. */
 const char *include_directory(struct arena *arena, const char *path);
 
-/* Returns about how many names the braces in `pattern` stand for, and stops past the limit. */
-unsigned include_count_choices(const char *pattern);
-
 /* Finds the files that match `pattern`. If the configuration may be a copy from another host, a
- * path below /etc/keepalived is tried relative to its directory first. */
+ * path below /etc/keepalived is tried relative to its directory first. Gives up past a limit. */
 void include_find(struct arena *arena, const struct include_base *base, const char *pattern,
                   struct include_files *ret);
 

@@ -457,6 +457,23 @@ void expand_read_file(struct expand *expand, const char *path)
         note_add(expand->notes, REVIEW_AT({path, 0}), "%s", error);
 }
 
+static void limit_include(struct expand *expand, const struct place *place, const char *pattern,
+                          const struct include_files *files)
+{
+    expand->include_visits += files->visits;
+    if (files->is_too_many)
+        note_refuse(expand->notes, place, "include %.200s stands for more than %u files", pattern,
+                    INCLUDE_FILES_MAX);
+    else if (files->is_too_deep)
+        note_refuse(expand->notes, place,
+                    "the include has more than %u levels of braces and wildcard directories",
+                    INCLUDE_LEVELS_MAX);
+    else if (expand->include_visits > INCLUDE_VISITS_MAX)
+        note_refuse(expand->notes, place,
+                    "the includes add up to more than %u patterns, directories and files",
+                    INCLUDE_VISITS_MAX);
+}
+
 /* Reads included files. A file that is also on the command line is skipped, unless it is included
  * inside a section. */
 static void read_include(struct expand *expand, const struct place *place, const char *pattern)
@@ -465,10 +482,7 @@ static void read_include(struct expand *expand, const struct place *place, const
     struct include_files files;
 
     include_find(expand->notes->arena, &expand->base, pattern, &files);
-    if (files.is_too_many)
-        note_refuse(expand->notes, place, "include %.200s stands for more than %d files", pattern,
-                    INCLUDE_FILES_MAX);
-    expand->line_count += include_count_choices(pattern); /* each costs a search */
+    limit_include(expand, place, pattern, &files);
     for (unsigned i = 0; i < files.count && !is_refused(expand); i++)
         if (is_part || !include_is_same(files.paths[i], expand->given, expand->given_count))
             expand_read_file(expand, files.paths[i]);
@@ -497,7 +511,9 @@ static void read_lines(struct expand *expand, const struct place *place, const c
 static void read_statement(struct expand *expand, const struct place *place, const char *line)
 {
     if (include_pattern(line) == nullptr) {
-        tree_add_line(&expand->tree, place, line);
+        if (!tree_add_line(&expand->tree, place, line))
+            note_refuse(expand->notes, place, "braces are nested more than %u levels deep",
+                        TREE_DEPTH_MAX);
         return;
     }
     const char *misprint = source_find_misprint(expand->notes->arena, line, 2);

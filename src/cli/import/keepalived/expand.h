@@ -34,7 +34,8 @@ struct expand {
     struct include_base base;
     const struct included *included;
     struct definitions definitions;
-    unsigned line_count; /* lines that expansion has produced */
+    unsigned line_count;     /* lines that expansion has produced */
+    unsigned include_visits; /* the sum of include_files.visits */
     unsigned depth;
     bool is_local;            /* the file belongs to the host that import runs on */
     bool has_no_lines;        /* the text is generated, so line numbers are omitted */

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #define WORDS_MAX 1024 /* words per statement */
-#define DEPTH_MAX 16
 
 /* The state of the tokenizer within a line. */
 struct line {
@@ -112,7 +111,7 @@ static void end_statement(struct tree *tree, const struct place *place, struct l
 /* Opens a block for the preceding statement, which may be on an earlier line. */
 static void open_block(struct tree *tree)
 {
-    if (tree->open->last_child == nullptr || tree->depth == DEPTH_MAX) {
+    if (tree->open->last_child == nullptr) {
         tree->ignored_depth++;
         return;
     }
@@ -187,7 +186,7 @@ static void read_word(struct line *line)
     line->text[line->used++] = '\0';
 }
 
-void tree_add_line(struct tree *tree, const struct place *place, const char *text)
+bool tree_add_line(struct tree *tree, const struct place *place, const char *text)
 {
     struct line line; /* not initialised: clearing its arrays for every line is slow */
 
@@ -195,16 +194,18 @@ void tree_add_line(struct tree *tree, const struct place *place, const char *tex
     line.count = 0;
     line.used = 0;
     if (strlen(text) >= LINE_BYTES_MAX)
-        return;
+        return true;
     while (*line.at != '\0') {
         if (strchr(" \t\n", *line.at) != nullptr) {
             line.at++;
         } else if (variable_length(line.at) == 0 && strchr("{}", *line.at) != nullptr) {
             end_statement(tree, place, &line);
-            if (*line.at++ == '{')
+            if (*line.at++ == '}')
+                close_block(tree, place);
+            else if (tree->depth + tree->ignored_depth < TREE_DEPTH_MAX)
                 open_block(tree);
             else
-                close_block(tree, place);
+                return false;
         } else {
             line.begin = line.count == 0 ? line.at : line.begin;
             read_word(&line);
@@ -213,4 +214,5 @@ void tree_add_line(struct tree *tree, const struct place *place, const char *tex
         }
     }
     end_statement(tree, place, &line);
+    return true;
 }

@@ -9,6 +9,8 @@
 
 #define LINE_BYTES_MAX 16384 /* limit after expansion; keepalived accepts 1024 */
 
+constexpr unsigned TREE_DEPTH_MAX = 16;
+
 struct statement {
     struct place place;
     const char *text;         /* the source text, without any comment */
@@ -25,15 +27,16 @@ struct tree {
     struct statement root;  /* its children are the sections */
     struct statement *open; /* the block that receives the next statement */
     unsigned depth;
-    unsigned ignored_depth;     /* open blocks that lack a statement or nest too deeply */
+    unsigned ignored_depth;     /* open blocks that lack a statement */
     struct place extra_brace;   /* the first unmatched }; line 0: none */
     struct place missing_brace; /* the first section that is preceded by a missing } */
 };
 
 void tree_init(struct tree *tree, struct arena *arena);
 
-/* Parses one line, which must be free of comments. A block may begin and end within the line. */
-void tree_add_line(struct tree *tree, const struct place *place, const char *line);
+/* Parses one line, which must be free of comments. A block may begin and end within the line.
+ * Returns false if its braces are nested more than TREE_DEPTH_MAX levels deep. */
+[[nodiscard]] bool tree_add_line(struct tree *tree, const struct place *place, const char *line);
 
 /* Returns the first statement from `first` on that has this keyword, or nullptr. */
 const struct statement *tree_find(const struct statement *first, const char *keyword);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Containers that start beside keepalived, and take over when it stops. keepalived's master is n2,
 which has the lower priority."""
+import contextlib
 import shutil
 import time
 
@@ -12,12 +13,16 @@ pytestmark = pytest.mark.skipif(not shutil.which("keepalived"),
                                 reason="keepalived is not installed")
 
 VIP = "10.77.0.100"
+VIP6 = "fd77::100"
 PRIORITIES = {"n1": "200", "n2": "100"}
 YIELD_MS = 200
+# A client that has followed the wrong host waits for its neighbour entry to expire.
+OUTAGE_MS = 1000
 MASTER = """vrrp_instance web {{
     state BACKUP
     version 3
     advert_int 0.2
+    garp_master_delay 0
     interface eth0
     virtual_router_id 51
     virtual_ipaddress {{
@@ -69,7 +74,7 @@ class Site:
 
 @pytest.fixture
 def site(make_cluster):
-    return Site(make_cluster(2))
+    return Site(make_cluster(2, services=True))
 
 
 def test_a_backup_that_has_started_first_stops_saying_that_it_hears_no_peer(site):
@@ -108,6 +113,20 @@ def test_a_drained_node_does_not_keep_the_vip(site):
     assert site.switch() == {"n1"}
 
 
+@contextlib.contextmanager
+def yield_to(cluster, host, address=VIP, overlap_ms=YIELD_MS):
+    """Asserts that the holder and a client follow the keepalived that the block starts on `host`.
+    That keepalived does not repeat its announcement."""
+    client, since_ns = cluster.client(address), time.monotonic_ns()
+    yield
+    cluster.wait_holder(host, address)
+    time.sleep(2)  # the former holder probes again after a second
+    report = client.stop()
+    assert report.answered_by()[-1] == host
+    timing.assert_below(report.outage_ms, OUTAGE_MS, "the client's outage")
+    cluster.assert_no_overlap(address, since_ns, beyond_ms=overlap_ms)
+
+
 @pytest.mark.two_holders("keepalived adds the address before the holder can know")
 @pytest.mark.parametrize("host", PRIORITIES, ids=("its backup takes over", "its master recovers"))
 @timing.sensitive()
@@ -119,26 +138,19 @@ def test_the_holder_yields_if_keepalived_has_only_failed_over(site, host):
         site.wait_status("n1", "drained")
     [holder] = site.switch()
     assert holder != host
-    since_ns = time.monotonic_ns()
     other = daemon.Keepalived(cluster.net.hosts[host], cluster.directory / "other")
     cluster.closers.append(other.close)
     other.file.write_text(MASTER.format(addresses=VIP))
-    other.start()
-    cluster.wait_holder(host)
-    time.sleep(2)  # the former holder probes again after a second
-    cluster.assert_no_overlap(VIP, since_ns, beyond_ms=YIELD_MS)
+    with yield_to(cluster, host):
+        other.start()
     other.stop()
     site.wait_status(holder, " held by ")
 
 
-@pytest.mark.two_holders("keepalived adds the address before the holder can know")
-@pytest.mark.parametrize("address, keys, more", [
-    pytest.param("fd77::100", {}, "", id="IPv6"),
-    pytest.param(VIP, {"mac": "00:00:5e:00:01:33"}, "use_vmac", id="virtual MAC")])
-@timing.sensitive()
-def test_the_holder_also_yields_if_it_cannot_recognise_an_announcement(make_cluster, address, keys,
-                                                                       more):
-    cluster = make_cluster(2, vip={"web": {"address": [address], **keys}})
+def interrupt_master(make_cluster, address, keys=None, more=""):
+    """Returns a cluster in which n1 has just taken the VIP from keepalived on n2, and that
+    keepalived."""
+    cluster = make_cluster(2, services=True, vip={"web": {"address": [address], **(keys or {})}})
     master = daemon.Keepalived(cluster.net.hosts["n2"], cluster.directory / "keepalived")
     cluster.closers.append(master.close)
     master.file.write_text(MASTER.format(addresses=address).replace("state", f"{more}\nstate"))
@@ -149,8 +161,29 @@ def test_the_holder_also_yields_if_it_cannot_recognise_an_announcement(make_clus
                        "n1 knows where keepalived has the VIP")
     master.stop()
     cluster.wait_holder("n1", address)
-    since_ns = time.monotonic_ns()
-    master.start()
-    cluster.wait_holder("n2", address)
-    time.sleep(2)  # the former holder probes again after a second
-    cluster.assert_no_overlap(address, since_ns, beyond_ms=YIELD_MS)
+    return cluster, master
+
+
+@pytest.mark.two_holders("keepalived adds the address before the holder can know")
+@pytest.mark.parametrize("address, keys, more", [
+    pytest.param(VIP6, {}, "", id="IPv6"),
+    pytest.param(VIP, {"mac": "00:00:5e:00:01:33"}, "use_vmac", id="virtual MAC")])
+@timing.sensitive()
+def test_the_holder_also_yields_if_it_cannot_recognise_an_announcement(make_cluster, address, keys,
+                                                                       more):
+    cluster, master = interrupt_master(make_cluster, address, keys, more)
+    with yield_to(cluster, "n2", address):
+        master.start()
+
+
+@pytest.mark.two_holders("keepalived adds the address before the holder can know")
+@pytest.mark.parametrize("address", (VIP, VIP6))
+@timing.sensitive()
+def test_clients_follow_keepalived_although_its_node_reports_late(make_cluster, address):
+    cluster, master = interrupt_master(make_cluster, address)
+    with yield_to(cluster, "n2", address, overlap_ms=2 * YIELD_MS):
+        master.start()
+        cluster["n2"].freeze_engine()
+        cluster.wait_until(lambda: "n2" in cluster.holders(address), "keepalived adds the VIP")
+        time.sleep(0.05)
+        cluster["n2"].wake_engine()

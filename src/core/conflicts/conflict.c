@@ -44,6 +44,9 @@
 /* How long that program's announcement may precede the peer's report of its address. */
 #define ANNOUNCED_NS (10 * NS_PER_S)
 
+/* How long a holder that has one of those two signs awaits the other before it announces. */
+constexpr uint64_t AWAIT_YIELD_NS = 500 * NS_PER_MS;
+
 /* Does the MAC belong to a node that is alive or was recently? Otherwise it counts as foreign. */
 static bool is_trusted_mac(const struct core *core, uint8_t node, uint64_t mac)
 {
@@ -227,13 +230,28 @@ static void note_heirs(struct core *core, uint8_t vip)
     core->dirty = true;
 }
 
+/* Would this node give the VIP back to a program that had it alone until recently? */
+static bool may_give_back(const struct core *core, uint8_t vip)
+{
+    return own_holds_or_adds(core, vip) &&
+           is_recent(core->now, core->conflicts[vip].occupied, TAKE_BACK_NS);
+}
+
+/* keepalived's announcement and the peer's report arrive in either order. If this node announced
+ * between them, the clients would follow it just as it removes the VIP [SPEC R167]. */
+static void await_yield(struct core *core, uint8_t vip)
+{
+    if (may_give_back(core, vip))
+        vip_postpone_announcements(core, vip, mono_add(core->now, AWAIT_YIELD_NS));
+}
+
 /* Gives the VIP back if keepalived has only failed over. keepalived cannot see a holder, so only
  * this node can end the split brain. A copy that is known to be unannounced does not get the VIP,
  * because the clients would not follow it [SPEC R167]. */
 static void yield_to_occupant(struct core *core, uint8_t vip, uint8_t node)
 {
     struct conflict *conflict = &core->conflicts[vip];
-    if (!own_holds_or_adds(core, vip) || !is_recent(core->now, conflict->occupied, TAKE_BACK_NS))
+    if (!may_give_back(core, vip))
         return;
     /* A new report stands in for a hidden announcement. An old one may be of a dead copy. */
     const bool is_new = (conflict->occupants & BIT(node)) == 0;
@@ -256,6 +274,8 @@ static void follow_occupants(struct core *core, uint8_t vip)
         core->links[node].occupied &= ~BIT(vip); /* a dead node may return without the address */
     EACH_BIT (node, occupants & ~BIT(core->config.self))
         yield_to_occupant(core, vip, node);
+    if ((occupants & ~conflict->occupants) != 0)
+        await_yield(core, vip);
     if (occupants != conflict->occupants)
         vip_announce_again(core, vip);
     if (occupants == 0)
@@ -290,6 +310,7 @@ void conflict_on_frame(struct core *core, const struct event *event)
     if (event->frame.is_unasked && own_holds_or_adds(core, vip))
         conflict->announced = core->now;
     if (!is_disregarded) {
+        await_yield(core, vip);
         claim_answered(core, vip, number);
         split_brain_on_frame(core, vip, number);
     }

@@ -105,7 +105,7 @@ struct arbiter {
     uint64_t contenders;        /* other live nodes that are holding or releasing the VIP */
     bool may_yield;             /* may give the VIP up to a holder that cannot hear this node */
     struct mono silent_until;   /* reception has resumed; announce nothing until then */
-    struct mono announce_from;  /* new addresses are being probed; likewise */
+    struct mono announce_from;  /* likewise: new addresses are probed, or a yield may follow */
     struct mono isolated_until; /* see own_is_isolated(); MONO_NEVER until anything arrives */
     bool has_searched;          /* has searched for other holders since the takeover */
     uint8_t contender;          /* the second holder last reported, or NODE_NONE */

@@ -99,12 +99,14 @@ void vip_set_state(struct core *core, uint8_t vip, enum vip_state state, enum re
                             .error = arbiter->error};
     __builtin_memcpy(change.mac, arbiter->answered_mac, sizeof change.mac);
     outbox_change(core, &change);
-    if (state != VIP_HOLDING)
+    if (state != VIP_HOLDING) {
         arbiter->assigned = ASSIGNED_UNKNOWN;
-    else
+        arbiter->announce_from = (struct mono){};
+    } else {
         core->phases.is_booting = false;
+    }
     arbiter->state = state;
-    arbiter->silent_until = arbiter->announce_from = (struct mono){};
+    arbiter->silent_until = (struct mono){};
     if (state == VIP_CLAIMING || state == VIP_HOLDING)
         own_report_link(core, vip);
     arbiter->contender = NODE_NONE;
@@ -333,6 +335,15 @@ void vip_announce_at(struct core *core, uint8_t vip, struct mono at)
     arbiter->vip_announce = 0;
     arbiter->announce_from = mono_max(arbiter->announce_from, at);
     arbiter->announce_next = arbiter->announce_from;
+}
+
+/* Allows no announcement before `until`, not even the first one of a VIP that is being added. What
+ * has been postponed is not postponed again, so that no series of calls can silence a holder. */
+void vip_postpone_announcements(struct core *core, uint8_t vip, struct mono until)
+{
+    struct arbiter *arbiter = &core->arbiters[vip];
+    if (mono_before(arbiter->announce_from, mono_min(core->now, arbiter->announce_next)))
+        arbiter->announce_from = until;
 }
 
 /* Holds all announcements back until then; 0 ends that. */

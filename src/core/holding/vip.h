@@ -27,6 +27,7 @@ void vip_fault(struct core *core, uint8_t vip, enum reason reason, int32_t error
 void vip_announce(struct core *core, uint8_t vip);
 void vip_announce_once(struct core *core, uint8_t vip, uint16_t index);
 void vip_announce_at(struct core *core, uint8_t vip, struct mono at);
+void vip_postpone_announcements(struct core *core, uint8_t vip, struct mono until);
 void vip_listen_until(struct core *core, uint8_t vip, struct mono until);
 void vip_announce_again(struct core *core, uint8_t vip);
 /* Advances the epoch to that of the node's record, if higher. */

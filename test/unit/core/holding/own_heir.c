@@ -165,6 +165,14 @@ static void report_occupied(struct core *core, struct record *record)
     report_copy(core, record);
 }
 
+/* Did the last step announce the VIP, or does one of those in the next milliseconds? */
+static bool announces_within(struct core *core, unsigned ms)
+{
+    for (; ms > 0 && count(ACTION_ANNOUNCE) == 0; ms--)
+        tick(core, NS_PER_MS);
+    return count(ACTION_ANNOUNCE) > 0;
+}
+
 static void test_a_holder_yields_when_keepalived_takes_the_vip_back(void **)
 {
     for (int has_added = 0; has_added < 2; has_added++) {
@@ -191,6 +199,57 @@ static void test_a_holder_yields_only_once_the_other_host_has_announced_the_vip(
     assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
     announce(core);
     assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+    free(core);
+}
+
+static void test_a_holder_does_not_announce_between_the_two_signs_of_a_yield(void **)
+{
+    for (int order = 0; order < 2; order++) {
+        struct record record = occupant();
+        struct core *core = successor(&record);
+        kernel_says(core, ADDRESS_ADDED, 0);
+        order == 0 ? announce(core) : report_copy(core, &record);
+        assert_false(announces_within(core, 400));
+        order == 0 ? report_copy(core, &record) : announce(core);
+        assert_int_equal(core->arbiters[0].state, VIP_FAULT);
+        assert_false(announces_within(core, 400));
+        free(core);
+    }
+}
+
+/* An IPv6 announcement looks like a reply. */
+static void test_a_reply_postpones_the_announcements_too(void **)
+{
+    struct record record = occupant();
+    struct core *core = successor(&record);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    step(core, 0, reply);
+    assert_false(announces_within(core, 400));
+    free(core);
+}
+
+static void test_a_frame_postpones_the_first_announcement_of_a_vip_that_is_being_added(void **)
+{
+    struct record record = occupant();
+    struct core *core = successor(&record);
+    announce(core);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    assert_int_equal(core->arbiters[0].state, VIP_HOLDING);
+    assert_false(announces_within(core, 400));
+    assert_true(announces_within(core, 200));
+    free(core);
+}
+
+static void test_a_host_that_keeps_announcing_does_not_silence_the_holder(void **)
+{
+    struct record record = occupant();
+    struct core *core = successor(&record);
+    unsigned rounds = 0;
+    kernel_says(core, ADDRESS_ADDED, 0);
+    do {
+        assert_in_range(++rounds, 1, 6);
+        announce(core);
+    } while (!announces_within(core, 100));
     free(core);
 }
 
@@ -298,6 +357,11 @@ int main(void)
         cmocka_unit_test(test_only_a_node_that_would_preempt_the_heir_does_not_wait),
         cmocka_unit_test(test_a_holder_yields_when_keepalived_takes_the_vip_back),
         cmocka_unit_test(test_a_holder_yields_only_once_the_other_host_has_announced_the_vip),
+        cmocka_unit_test(test_a_holder_does_not_announce_between_the_two_signs_of_a_yield),
+        cmocka_unit_test(test_a_reply_postpones_the_announcements_too),
+        cmocka_unit_test(
+            test_a_frame_postpones_the_first_announcement_of_a_vip_that_is_being_added),
+        cmocka_unit_test(test_a_host_that_keeps_announcing_does_not_silence_the_holder),
         cmocka_unit_test(test_a_new_report_counts_once_if_announcements_cannot_be_recognised),
         cmocka_unit_test(test_a_node_that_has_yielded_probes_after_the_other_node_is_gone),
         cmocka_unit_test(test_a_holder_yields_to_a_returning_host_only_if_that_has_the_vip),

@@ -32,7 +32,8 @@ class Operator:
                  r"Keep the (command) itself": lambda _command: None,
                  r"Delete this check's (\w+) line from the result": self.delete_key,
                  r"a healthy run must now exit 0 within (\d+)s": self.test_script,
-                 r"preempt_delay = (\w+)": self.set_delay}
+                 r"preempt_delay = (\w+)": self.set_delay,
+                 r"keeps no data, you can set preempt_delay to (\w+)": self.restore_delay}
         delays = set(re.findall(r"preempt_delay = (\w+)", self.printed))
         assert len(delays) <= 1, f"import advises different delays for one VIP:\n{self.printed}"
         for line in self.printed.splitlines():
@@ -66,5 +67,12 @@ class Operator:
 
     def set_delay(self, delay: str) -> None:
         if self.has_data:
-            self.delete_key("preempt_delay")
-            self.edit(CONF, r"^vip .*\n", rf"\g<0>    preempt_delay = {delay}\n")
+            self.write_delay(delay)
+
+    def restore_delay(self, delay: str) -> None:
+        if not self.has_data:
+            self.write_delay(delay)
+
+    def write_delay(self, delay: str) -> None:
+        self.delete_key("preempt_delay")
+        self.edit(CONF, r"^vip .*\n", rf"\g<0>    preempt_delay = {delay}\n")

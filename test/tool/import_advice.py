@@ -36,16 +36,43 @@ class Advice(Conversions):
                                 + instance("10.1.0.9", inside=f"track_script {{ c }}\n{inside}"))
 
         edit, never = ("; exit 1; }", "Keep the command"), "preempt_delay = never"
-        self.assert_steps(convert(), *edit, never)
+        self.assert_steps(convert(), *edit)
         self.assert_steps(convert(inside="nopreempt"), *edit)
         self.assert_steps(convert("weight 2"), *edit, "weight line", "exit 0 within 2s", never)
-        self.assert_steps(convert(other=instance("10.1.0.8", number=52)), *edit, "vip line", never)
+        self.assert_steps(convert(other=instance("10.1.0.8", number=52)), *edit, "vip line")
         self.assert_steps(convert(inside="track_interface { eth1 weight -5 }"), *edit,
                           "then moves no VIP")
         self.assert_steps(convert(command="service keepalived restart"), *edit, never,
                           "try-restart")
         self.assert_steps(self.check(1, "sh -c 'pidof a || killall keepalived'"),
-                          "In the result, add 'exit 1'", never)
+                          "In the result, add 'exit 1'")
+
+    def delays(self, text):
+        return re.findall(r"^ *preempt_delay = (\w+)", run("-", data=text.encode()).stdout.decode(),
+                          re.M)
+
+    def test_a_repaired_host_stays_away_if_its_keepalived_did(self):
+        stop = self.write("stop", "case $3 in FAULT) sudo pkill keepalived;; esac")
+        tracked, notify = "track_script { c }\n", "notify_master /bin/true\n"
+        for keys, inside, wanted in (
+                ("", tracked, ["never"]),
+                ("", tracked + notify, ["never"]),
+                ("", f"notify {stop}", ["never"]),
+                ("", f"notify_stop {stop}", ["4s"]),
+                ("", "", ["4s"]),
+                ("weight -20", tracked, ["4s"]),
+                ("weight -20", tracked + notify, []),
+                ("weight 20", tracked + notify, []),
+                ("weight 20 reverse", tracked + notify, ["4s"]),
+                ("", tracked + "track_interface { eth1 weight -5 }", ["4s"]),
+                ("", f"notify {stop}\ntrack_interface {{ eth1 weight -5 }}", [])):
+            with self.subTest((keys, inside)):
+                self.assertEqual(self.delays(
+                    self.stopping_check(keys) + instance("10.1.0.9", inside=inside)), wanted)
+        self.assertEqual(self.delays(self.stopping_check(command="systemctl restart keepalived")
+                                     + instance("10.1.0.9", inside=tracked)), ["4s"])
+        for server in (f"notify_down {stop}", f"MISC_CHECK {{\nmisc_path {stop}\n}}"):
+            self.assertEqual(self.delays(instance("10.1.0.9") + balancer((80, server))), ["never"])
 
     def test_a_check_of_two_instances_gets_one_list(self):
         said = self.convert(1, self.stopping_check() + "".join(

@@ -4,7 +4,7 @@ vg_library(import
           plan/advice.c plan/patience.c plan/plan.c plan/plan_balancer.c plan/plan_check.c
           plan/plan_election.c plan/plan_network.c plan/plan_node.c plan/plan_notify.c
           plan/plan_route.c plan/plan_vip.c plan/plan_write.c plan/program.c plan/reliance.c
-          plan/words.c
+          plan/stops.c plan/words.c
           container/container.c container/container_conf.c container/container_file.c
           container/container_hosts.c container/container_setup.c container/container_text.c
           container/container_value.c container/container_yaml.c container/document.c

@@ -4,12 +4,12 @@
  *
  * ./: the command
  *   command           reads the files, runs the steps, verifies the result and prints it
+ *   stopper           refuses scripts that stop or start keepalived, for migrate
  *   own_file          the running keepalived's file, which is converted if the command names none
  *   privacy           keeps the output as private as the input
  *   result_notes      notes that follow from the loaded result
  *   survey            what this host's keepalived is configured to do, for doctor and migrate
  *   daemons           the running keepalived daemons, and their command lines
- *   stopper           finds checks that cause a failover only by stopping keepalived, for migrate
  *
  * plan/: decides the content of the result, from the files of all hosts
  *   plan_write        prints it as vipgossip.conf
@@ -25,6 +25,7 @@
  *   advice            what to change for scripts that stop keepalived, or that need time
  *   program           a script's command and user, or the built-in check that replaces it
  *   reliance          finds scripts that control keepalived itself, or rely on its wait
+ *   stops             finds the commands that certainly stop or start keepalived
  *   words             splits a command as keepalived does
  *   plan              lookups that the steps share
  *
@@ -303,6 +304,8 @@ static void make_plan(struct plan *plan)
     plan_checks(plan);
     plan_priorities(plan);
     plan_notifies(plan);
+    plan_server_scripts(plan);
+    plan_failback(plan);
     plan_balancer(plan);
     advice_add_notes(plan);
 }

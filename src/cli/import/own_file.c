@@ -96,6 +96,14 @@ bool own_file_find(FILE *err, struct daemon *ret)
     return true;
 }
 
+void own_file_guess(struct daemon_options *ret)
+{
+    struct daemon own;
+
+    choose(&(struct choice){.best = &own});
+    *ret = own.options;
+}
+
 bool own_file_find_reader(const char *path, bool may_guess, struct daemon *ret)
 {
     struct choice choice = {.path = path, .may_guess = may_guess, .best = ret};

@@ -12,6 +12,9 @@
  * the usual one. Returns false, after asking for the file, in any doubt. */
 bool own_file_find(FILE *err, struct daemon *ret);
 
+/* Returns the likeliest choice of own_file_find(), without a message. */
+void own_file_guess(struct daemon_options *ret);
+
 /* Finds the keepalived that reads a file which the command names. `may_guess` lets the base name
  * decide for a keepalived whose relative path leads nowhere. Returns false if several read the
  * file, with different IDs. */

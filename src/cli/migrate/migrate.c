@@ -105,37 +105,13 @@ static bool install_key(const struct migration *self)
     return ret;
 }
 
-/* Only the status has the other nodes' priorities, so a weight that is too small shows in `finish`.
- */
-static bool accept_checks(const struct migration *self)
-{
-    int leads[VIPS_MAX] = {};
-
-    for (unsigned i = 0; i < self->conf.vip_count; i++) {
-        int64_t own = 0;
-        int64_t next = 0;
-
-        EACH_NODE (node, self->facts) {
-            const int64_t priority =
-                snapshot_entry(&node->effective_priority, self->conf.vips[i].name).number;
-
-            if (node == snapshot_self(self->facts))
-                own = priority;
-            else if (priority > next)
-                next = priority;
-        }
-        leads[i] = next > 0 ? (int)(own - next) : 0;
-    }
-    return stopper_accept_checks(&self->conf, leads, self->err);
-}
-
 /* Looks for harm while keepalived still serves. A notify script that cannot run, for example, would
  * otherwise show only at the first failover. */
 static bool can_prepare(struct migration *self)
 {
     (void)migration_refresh_status(self);
     const bool can_run = doctor_accept_programs(&self->conf, self->facts, self->err);
-    const bool can_fail_over = accept_checks(self);
+    const bool can_fail_over = stopper_accept(&self->conf, self->err);
 
     return (keepalived_can_stop(self->keepalived, &self->conf, self->err) && can_run &&
             can_fail_over) ||
@@ -424,8 +400,8 @@ static bool finish(struct migration *self)
     if (!migration_refresh_status(self) || !progress_is_ready(self->facts))
         return CLI_FAIL(false, self->err,
                         "vipgossipd is not ready.\nRun 'vipgossip migrate prepare' first.");
-    if (!progress_allows_finish(self->facts, self->err) || !accept_checks(self) ||
-        !find_local_addresses(self) || !boot_order_keep(self))
+    if (!progress_allows_finish(self->facts, self->err) || !find_local_addresses(self) ||
+        !boot_order_keep(self))
         return false;
     /* A host on which keepalived has a routed VIP on the uplink skips this wait. Such hosts cannot
      * see each other's VIPs, and would wait for each other. */

@@ -75,17 +75,16 @@ static bool skip_redirection(struct shell *shell)
     return true;
 }
 
-/* Skips what separates the words of a command, which includes the bar of a pipeline. */
+/* Skips what separates the words of a command. */
 static void skip_blanks(struct shell *shell)
 {
     for (;;) {
         shell->at += strspn(shell->at, BLANKS);
         if (skip_redirection(shell))
             continue;
-        if (begins(shell, "\\\n") || begins(shell, "|\n"))
-            shell->at++;
-        else if (*shell->at != '|' || begins(shell, "||"))
+        if (!begins(shell, "\\\n"))
             break;
+        shell->at++;
         (void)take(shell);
     }
     if (*shell->at == '#')
@@ -113,12 +112,16 @@ static bool is_at_word(const struct shell *shell)
     return strchr("\n;&|()", *shell->at) == nullptr;
 }
 
+static bool is_at_pipe(const struct shell *shell)
+{
+    return *shell->at == '|' && !begins(shell, "||");
+}
+
 bool shell_read_command(struct shell *shell, struct shell_command *ret)
 {
     ret->link = skip_separators(shell);
     ret->line = shell->line;
     ret->count = 1;
-    ret->is_function = false;
     if (*shell->at == '\0')
         return false;
     if (!is_at_word(shell)) {
@@ -130,11 +133,14 @@ bool shell_read_command(struct shell *shell, struct shell_command *ret)
     read_word(shell, ret->words[0]);
     if (value_is_in(KEYWORDS, ret->words[0]))
         return true;
-    for (skip_blanks(shell); is_at_word(shell); skip_blanks(shell)) {
+    for (skip_blanks(shell); is_at_word(shell) || is_at_pipe(shell); skip_blanks(shell)) {
         ret->count += ret->count < SHELL_WORDS_MAX ? 1 : 0;
-        read_word(shell, ret->words[ret->count - 1]);
+        if (is_at_word(shell)) {
+            read_word(shell, ret->words[ret->count - 1]);
+        } else {
+            memcpy(ret->words[ret->count - 1], SHELL_PIPE, sizeof(SHELL_PIPE));
+            (void)skip_separators(shell);
+        }
     }
-    ret->is_function = begins(shell, "()");
-    shell->at += ret->is_function ? 2 : 0;
     return true;
 }

@@ -5,14 +5,14 @@
 
 #define SHELL_WORDS_MAX  32
 #define SHELL_WORD_BYTES 256
+#define SHELL_PIPE       "|" /* the word between the stages of a pipeline */
 
 /* A keyword such as `then`, and each brace or parenthesis, is a command of its own. */
 struct shell_command {
     char words[SHELL_WORDS_MAX][SHELL_WORD_BYTES]; /* unquoted, and truncated if necessary */
     unsigned count;
     int line;
-    char link;        /* '&' if it follows &&, '|' if it follows ||, or 0 */
-    bool is_function; /* it is NAME(), which begins a definition */
+    char link; /* '&' if it follows &&, '|' if it follows ||, or 0 */
 };
 
 /* The position in a script. A copy continues from the same place. */

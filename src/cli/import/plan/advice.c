@@ -5,7 +5,12 @@
  */
 #include "plan/advice.h"
 
+#include "plan/stops.h"
+
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 /* The advised delay outlasts the sleeps of a script by COPY_MS. */
 #define COPY_MS          15000
@@ -20,6 +25,7 @@ struct plan_script {
     const char *name; /* its path, or the place where it mentions keepalived */
     struct program program;
     struct script_use use;
+    bool has_lasting_stop;
 };
 
 static bool is_inline(const struct program *program)
@@ -49,11 +55,32 @@ static bool is_same(const struct plan_script *script, const char *name,
            a->is_slow == b->is_slow && a->sleep_ms == b->sleep_ms;
 }
 
+/* A notify script chooses by its arguments as a matter of course, and notify_stop runs when
+ * keepalived is stopping anyway. */
+static bool has_lasting_stop(const struct program *program, const struct script_use *use)
+{
+    const enum stops_scope scope = use->role == SCRIPT_CHECK ? STOPS_PLAIN : STOPS_EVERYWHERE;
+    const char *mention = program->reliance.place.file;
+    /* A path need not be executable yet, and a name is looked up. */
+    const char *words[WORDS_MAX + 2] = {program->words.all[0][0] == '/' ? "sh" : "env"};
+    char copy[PATH_MAX];
+
+    if (strcmp(use->statement->words[0], "notify_stop") == 0)
+        return false;
+    /* Another host's script may have been copied along with its configuration. */
+    if (mention != nullptr && access(program_script(program), F_OK) < 0 &&
+        realpath(mention, copy) != nullptr)
+        return stops_find((const char *const[]){"sh", copy, nullptr}, scope).stays_away;
+    memcpy(words + 1, program->words.all, program->words.count * sizeof(words[0]));
+    return stops_find(words, scope).stays_away;
+}
+
 void advice_record(struct plan *plan, const struct program *program, const struct script_use *use)
 {
     if (!program_may_stop(program) && !program->reliance.is_slow)
         return;
     const char *name = name_of(plan, program, use);
+    const bool stops = has_lasting_stop(program, use);
     struct plan_script **at = &plan->scripts;
 
     while (*at != nullptr && !is_same(*at, name, program, use))
@@ -61,11 +88,13 @@ void advice_record(struct plan *plan, const struct program *program, const struc
     if (*at == nullptr) {
         *at = arena_alloc(plan->arena, sizeof(**at));
         if (*at != nullptr)
-            **at = (struct plan_script){.name = name, .program = *program, .use = *use};
+            **at = (struct plan_script){
+                .name = name, .program = *program, .use = *use, .has_lasting_stop = stops};
         return;
     }
     struct script_use *all = &(*at)->use;
 
+    (*at)->has_lasting_stop |= stops;
     all->vips |= use->vips;
     all->backup_vips |= use->backup_vips;
     all->has_weight |= use->has_weight;
@@ -76,6 +105,14 @@ bool advice_has_mention(const struct plan *plan)
 {
     for (const struct plan_script *one = plan->scripts; one != nullptr; one = one->next)
         if (one->program.reliance.is_found)
+            return true;
+    return false;
+}
+
+bool advice_has_lasting_stop(const struct plan *plan)
+{
+    for (const struct plan_script *one = plan->scripts; one != nullptr; one = one->next)
+        if (one->has_lasting_stop)
             return true;
     return false;
 }

@@ -11,7 +11,7 @@
 enum script_role {
     SCRIPT_CHECK,
     SCRIPT_NOTIFY,
-    SCRIPT_OF_SERVER, /* the notify_down of a real_server, which plan_balancer reports */
+    SCRIPT_OF_SERVER, /* a script of a virtual_server, which plan_balancer reports */
 };
 
 /* How the configuration uses a script. */
@@ -30,9 +30,12 @@ void advice_record(struct plan *plan, const struct program *program, const struc
 /* Returns true if a recorded script mentions keepalived. */
 bool advice_has_mention(const struct plan *plan);
 
+/* Returns true if a recorded script certainly stops keepalived, which then stayed away. */
+bool advice_has_lasting_stop(const struct plan *plan);
+
 /* Returns the step that keeps a repaired database away, as a stopped keepalived did, or nullptr if
  * no VIP preempts. */
 const char *advice_stay_away(const struct plan *plan);
 
-/* Adds the notes about the recorded scripts. Call it after plan_priorities(). */
+/* Adds the notes about the recorded scripts. Call it after plan_failback(). */
 void advice_add_notes(struct plan *plan);

@@ -254,5 +254,6 @@ const char *plan_device(const struct plan *plan, unsigned node, const char *name
 
 bool plan_preempts(const struct plan_vip *vip)
 {
-    return vip->preempt && vip->preempt_delay_ms != DELAY_NEVER;
+    return vip->preempt && vip->preempt_delay_ms != DELAY_NEVER &&
+           vip->failback == FAILBACK_AS_CONFIGURED;
 }

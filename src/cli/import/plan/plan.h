@@ -35,6 +35,13 @@ struct plan_address {
     struct value_address value;
 };
 
+/* Whether a repaired node takes a VIP back. */
+enum plan_failback {
+    FAILBACK_AS_CONFIGURED, /* by `preempt` and `preempt_delay_ms` */
+    FAILBACK_NEVER,
+    FAILBACK_BY_WEIGHT, /* the daemon's rule for a VIP with a script, which a delay would lift */
+};
+
 struct plan_vip {
     const char *name;
     struct plan_address *addresses; /* room for CONF_ADDRESSES_MAX */
@@ -54,7 +61,8 @@ struct plan_vip {
     bool is_merged; /* merged from several instances because of the limit on VIPs */
     bool preempt;
     int64_t preempt_delay_ms; /* may be DELAY_NEVER */
-    int64_t refresh_s;        /* 0: default */
+    enum plan_failback failback;
+    int64_t refresh_s; /* 0: default */
 };
 
 struct plan_check {
@@ -174,7 +182,7 @@ bool plan_has_node_in(const struct plan *plan, const struct value_address *addre
 /* Returns a bit for the VIP, and for each other one in its group. All have the same candidates. */
 uint32_t plan_find_companions(const struct plan *plan, const struct plan_vip *vip);
 
-/* Returns true if a returning node takes the VIP back. Call it after plan_priorities(). */
+/* Returns true if a returning node takes the VIP back. Call it after plan_failback(). */
 bool plan_preempts(const struct plan_vip *vip);
 
 /* Returns the interface for addresses that have no `dev`, or "" if none is configured. */

@@ -3,10 +3,11 @@
  * Many database pairs have a virtual_server only for its health check: its one real_server is the
  * host itself, and notify_down stops keepalived. Those need a check instead of a load balancer.
  */
-#include "plan/steps.h"
+#include "plan/plan_balancer.h"
 
 #include "import/balancing.h"
 #include "plan/advice.h"
+#include "plan/steps.h"
 
 #include <string.h>
 
@@ -57,26 +58,45 @@ static bool add_port(struct noted_ports *ports, int port)
     return true;
 }
 
+void balancer_find_scripts(const struct statement *server,
+                           const struct statement *ret[static BALANCER_SCRIPTS])
+{
+    ret[0] = find_child(server, "notify_down ");
+    ret[1] = find_child(server->parent, "quorum_down ");
+    ret[2] = find_child(find_child(server, "MISC_CHECK "), "misc_path ");
+}
+
+static const char *loopback_of(const struct statement *server)
+{
+    return strchr(tree_word(server, 1), ':') != nullptr ? "[::1]" : "127.0.0.1";
+}
+
 /* The check uses the loopback address, so that one line suits every host. */
-static void add_check_steps(struct arena *arena, const struct statement *server, int port,
+const char *balancer_suggest_check(struct arena *arena, const struct statement *server)
+{
+    const int port = find_port(arena, server);
+
+    if (port == 0)
+        return nullptr;
+    return arena_format(arena, "check \"port-%d\" { tcp = \"%s:%d\" }", port, loopback_of(server),
+                        port);
+}
+
+static void add_check_steps(struct arena *arena, const struct statement *server,
                             struct note_steps *steps)
 {
     const struct statement *deeper = find_child(server, "HTTP_GET SSL_GET SMTP_CHECK MISC_CHECK ");
-    const bool is_v6 = strchr(tree_word(server, 1), ':') != nullptr;
-    const char *loopback = is_v6 ? "[::1]" : "127.0.0.1";
+    const char *check = balancer_suggest_check(arena, server);
 
-    if (port == 0) {
+    if (check == nullptr) {
         note_step(steps, "Add a check of that service to the result, with dns, process or exec.");
         return;
     }
-    note_step(steps,
-              arena_format(arena,
-                           "Add this line to the result: check \"port-%d\" { tcp = \"%s:%d\" }",
-                           port, loopback, port));
+    note_step(steps, arena_format(arena, "Add this line to the result: %s", check));
     note_step(steps, arena_format(arena,
                                   "If the service does not listen on %s, use each host's own "
                                   "address instead.",
-                                  loopback));
+                                  loopback_of(server)));
     if (deeper != nullptr)
         note_step(steps, arena_format(arena,
                                       "%s tested more than the port. To do so too, use http or "
@@ -84,27 +104,47 @@ static void add_check_steps(struct arena *arena, const struct statement *server,
                                       deeper->words[0]));
 }
 
-/* `script` is the server's notify_down, the quorum_down of its virtual_server, or nullptr. */
 static void note_script(struct plan *plan, const struct statement *server,
-                        const struct statement *script, struct noted_ports *ports)
+                        const struct statement *script)
 {
-    const int port = find_port(plan->arena, server);
-    struct note what = {.severity = NOTE_REVIEW};
-    struct program program;
+    struct note what = {.severity = NOTE_REVIEW, .place = script->place};
 
-    if (script == nullptr || !program_search(plan, script, &program) || !program_may_stop(&program))
-        return;
-    advice_record(plan, &program,
-                  &(struct script_use){.role = SCRIPT_OF_SERVER, .statement = script});
-    if (!add_port(ports, port))
-        return;
-    what.place = script->place;
-    add_check_steps(plan->arena, server, port, &what.steps);
+    add_check_steps(plan->arena, server, &what.steps);
     note_step(&what.steps, advice_stay_away(plan));
     note_add(plan->notes, &what,
              "%s: not converted. If it stops keepalived to move the VIP, a dead service now keeps "
              "the VIP. In that case, and only if this host runs the service itself:",
              script->words[0]);
+}
+
+/* Returns true if there is a script, and it may stop keepalived. */
+static bool may_stop(struct plan *plan, const struct statement *script, struct program *ret)
+{
+    return script != nullptr && program_search(plan, script, ret) && program_may_stop(ret);
+}
+
+static void record_scripts(struct plan *plan, const struct statement *server)
+{
+    const struct statement *scripts[BALANCER_SCRIPTS];
+    struct program program;
+
+    balancer_find_scripts(server, scripts);
+    for (unsigned i = 0; i < BALANCER_SCRIPTS; i++)
+        if (may_stop(plan, scripts[i], &program))
+            advice_record(plan, &program,
+                          &(struct script_use){.role = SCRIPT_OF_SERVER, .statement = scripts[i]});
+}
+
+static void note_scripts(struct plan *plan, const struct statement *server,
+                         struct noted_ports *ports)
+{
+    const struct statement *scripts[BALANCER_SCRIPTS];
+    struct program program;
+
+    balancer_find_scripts(server, scripts);
+    for (unsigned i = 0; i < BALANCER_SCRIPTS; i++)
+        if (may_stop(plan, scripts[i], &program) && add_port(ports, find_port(plan->arena, server)))
+            note_script(plan, server, scripts[i]);
 }
 
 static void note_balancing(struct plan *plan, const struct statement *section)
@@ -127,6 +167,14 @@ static void note_balancing(struct plan *plan, const struct statement *section)
              section->words[0]);
 }
 
+void plan_server_scripts(struct plan *plan)
+{
+    for (unsigned i = 0; i < plan->host_count; i++)
+        EACH_STATEMENT (section, plan->hosts[i].root, "virtual_server")
+            EACH_STATEMENT (server, section, "real_server")
+                record_scripts(plan, server);
+}
+
 void plan_balancer(struct plan *plan)
 {
     const struct statement *first = nullptr;
@@ -137,12 +185,9 @@ void plan_balancer(struct plan *plan)
 
         if (first == nullptr)
             first = find_child(root, "virtual_server virtual_server_group local_address_group ");
-        EACH_STATEMENT (section, root, "virtual_server") {
-            EACH_STATEMENT (server, section, "real_server") {
-                note_script(plan, server, find_child(server, "notify_down "), &ports);
-                note_script(plan, server, find_child(section, "quorum_down "), &ports);
-            }
-        }
+        EACH_STATEMENT (section, root, "virtual_server")
+            EACH_STATEMENT (server, section, "real_server")
+                note_scripts(plan, server, &ports);
     }
     if (first != nullptr)
         note_balancing(plan, first);

@@ -5,6 +5,8 @@
  */
 #include "plan/steps.h"
 
+#include "plan/advice.h"
+
 #include <string.h>
 
 /* Returns the VIP's sync group on that node, or else its instance. */
@@ -63,7 +65,9 @@ struct range {
 static bool applies(const struct plan *plan, const struct plan_check *check,
                     const struct plan_vip *vip, unsigned node)
 {
-    return (check->vips >> (vip - plan->vips) & 1) != 0 && (check->nodes >> node & 1) != 0;
+    const unsigned index = (unsigned)(vip - plan->vips);
+
+    return (check->vips >> index & 1) != 0 && (check->nodes >> node & 1) != 0;
 }
 
 static struct range range_of(const struct plan *plan, const struct plan_vip *vip, unsigned node)
@@ -263,4 +267,46 @@ void plan_priorities(struct plan *plan)
     }
     for (unsigned i = 0; i < plan->node_count; i++)
         plan->nodes[i].priority = common_priority(plan, i);
+}
+
+/* `never` would keep a weight from moving the VIP, even the weight of another host. The daemon's
+ * own rule does not, but it covers only a VIP with a script and without a positive weight. */
+static enum plan_failback choose_failback(const struct plan *plan, uint32_t group)
+{
+    bool has_weight = false;
+    bool has_script = false;
+
+    for (unsigned i = 0; i < plan->check_count; i++) {
+        const int weight = (plan->checks[i].vips & group) != 0 ? plan->checks[i].weight : 0;
+
+        if (weight > 0)
+            return FAILBACK_AS_CONFIGURED;
+        has_weight |= weight != 0;
+    }
+    for (unsigned i = 0; i < plan->notify_count; i++)
+        has_script |= (group >> plan->notifies[i].vip & 1) != 0;
+    if (!has_weight)
+        return FAILBACK_NEVER;
+    return has_script ? FAILBACK_BY_WEIGHT : FAILBACK_AS_CONFIGURED;
+}
+
+void plan_failback(struct plan *plan)
+{
+    if (!advice_has_lasting_stop(plan))
+        return;
+    for (struct plan_vip *vip = plan->vips; vip < plan->vips + plan->vip_count; vip++) {
+        if (plan_preempts(vip))
+            vip->failback = choose_failback(plan, plan_find_companions(plan, vip));
+        if (vip->failback != FAILBACK_AS_CONFIGURED)
+            note_add(plan->notes, REVIEW_OF(vip),
+                     "%s: a script stops keepalived, so a repaired host did not take the VIP back. "
+                     "%s If the service keeps no data, you can set preempt_delay to %s.",
+                     vip->name,
+                     vip->failback == FAILBACK_NEVER
+                         ? "The result therefore has preempt_delay = never. With that, no other "
+                           "host's weight moves the VIP here."
+                         : "The result therefore has no preempt_delay, so this VIP with a notify "
+                           "script stays on its holder until a check fails there.",
+                     value_duration(plan->arena, vip->preempt_delay_ms));
+    }
 }

@@ -158,7 +158,9 @@ static void write_preemption(const struct plan *plan, FILE *out, const struct pl
         write_comment(out, "    ",
                       "A returning node waits before it preempts, as keepalived does.");
         write_duration(plan, out, "    preempt_delay", vip->preempt_delay_ms);
-    } else if (vip->preempt) {
+    } else if (vip->failback == FAILBACK_NEVER) {
+        (void)fprintf(out, "    preempt_delay = never\n");
+    } else if (vip->preempt && vip->failback == FAILBACK_AS_CONFIGURED) {
         (void)fprintf(out, "    preempt_delay = never  # nopreempt, for this node\n");
     }
 }

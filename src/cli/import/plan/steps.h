@@ -27,6 +27,12 @@ void plan_priorities(struct plan *plan);
 
 void plan_notifies(struct plan *plan);
 
+/* Records the scripts of virtual_server sections that may stop keepalived. */
+void plan_server_scripts(struct plan *plan);
+
+/* Keeps a repaired node from the VIPs if a script stopped its keepalived. */
+void plan_failback(struct plan *plan);
+
 /* Notes what replaces virtual_server sections. Call advice_add_notes() after this step. */
 void plan_balancer(struct plan *plan);
 

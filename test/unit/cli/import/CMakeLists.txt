@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-vg_units(import.c import_images.c stopper.c)
+vg_units(import.c import_images.c plan/stops.c)
 vg_units(survey.c LINK doctor_support INCLUDE cli/doctor)
 # This test has its own copy of document.c, compiled without libyaml.
 vg_units(container/document_absent.c)

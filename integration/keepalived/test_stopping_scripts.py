@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: MIT
+"""`migrate prepare` refuses scripts that stop or start keepalived. With the printed remedy, a dead
+service causes a failover after `finish`, and again after `migrate back`."""
+import re
+
+import pytest
+
+from lab import import_advice, switch_hosts
+from lab.switch_hosts import CONF, PREPARE
+
+pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
+
+CHECK = "/etc/keepalived/check"
+RESULT = import_advice.CONF
+STOP = import_advice.STOP
+FAILS = f"pidof nginx || {{ {STOP}; exit 1; }}"
+PREEMPTS = pytest.mark.two_holders("keepalived preempts before the holder lets go")
+
+
+@pytest.fixture
+def hosts(make_cluster):
+    if reason := switch_hosts.missing():
+        pytest.skip(reason)
+    return switch_hosts.Hosts(make_cluster(2))
+
+
+def start(hosts, scripts, keys="", more="", command=CHECK):
+    """Runs keepalived with one script on each host, and imports its configuration."""
+    hosts.start(more, "systemctl enable --now keepalived nginx")
+    for host, script in zip(hosts.all, scripts):
+        host.put(CHECK, f"#!/bin/sh\n{script}\n", 0o755)
+        text = host.path(CONF).read_text().replace("interface", "track_script {\nweb\n}\ninterface")
+        host.put(CONF, f'vrrp_script web {{\nscript "{command}"\n{keys}\n}}\n{text}')
+        import_advice.convert(host)
+
+
+def refusal(host, words):
+    said = host.shell(PREPARE, (1,))
+    assert words in said and host.runs("keepalived") and not host.runs("vipgossipd"), said
+    return said
+
+
+def delete_weight(host):
+    refusal(host, "delete the check's weight")
+    host.shell(f"sed -i '/^ *weight =/d' {RESULT}")
+
+
+def assert_fails_over_with_both_daemons(hosts):
+    hosts.migrate()
+    hosts.master.shell("systemctl stop nginx")
+    hosts.wait_served("n2")
+    assert not any(host.runs("keepalived") for host in hosts.all)
+    hosts.master.shell("systemctl start nginx")
+    hosts.cluster.wait_until(lambda: hosts.master.shell("vipgossip status", (0, 1, 2))
+                             .startswith("OK"), "n1 has recovered")
+    hosts.master.shell("vipgossip take")
+    hosts.wait_served("n1")
+    hosts.roll_back()
+    hosts.wait_served("n1")
+    hosts.master.shell("systemctl stop nginx")
+    hosts.wait_served("n2")
+    hosts.cluster.wait_holder("n2")
+
+
+@PREEMPTS
+@pytest.mark.parametrize("command, wrapper", ((CHECK, ""), (f"sh {CHECK}", "flock /run/check ")))
+def test_a_check_that_stops_keepalived_must_fail(hosts, command, wrapper):
+    start(hosts, [f"pidof nginx || {wrapper}{STOP}"] * 2, command=command)
+    for host in hosts.all:
+        remedy = re.search(r"as in: (.*)", refusal(host, f"{CHECK}:2 stops keepalived"))[1]
+        host.put(CHECK, f"#!/bin/sh\npidof nginx || {remedy}\n", 0o755)
+    assert_fails_over_with_both_daemons(hosts)
+
+
+@PREEMPTS
+@pytest.mark.parametrize("weight, more", ((-100, ""), (2, "nopreempt")))
+def test_a_check_that_stops_keepalived_may_have_no_weight(hosts, weight, more):
+    start(hosts, [FAILS] * 2, f"weight {weight}", more)
+    for host in hosts.all:
+        delete_weight(host)
+    assert_fails_over_with_both_daemons(hosts)
+
+
+@PREEMPTS
+@pytest.mark.parametrize("more", ("", "notify_master /bin/true"), ids=("plain", "scripted"))
+def test_the_masters_weight_moves_the_vip_to_a_backup_whose_check_stops_keepalived(hosts, more):
+    start(hosts, ["pidof nginx", FAILS], "weight -100", more)
+    delete_weight(hosts.backup)
+    assert_fails_over_with_both_daemons(hosts)
+
+
+@PREEMPTS
+def test_a_check_may_not_restart_keepalived(hosts):
+    script = "#!/bin/sh\npidof nginx || {{ {}; exit 1; }}\n"
+    start(hosts, [script.format("systemctl restart keepalived")] * 2, "interval 3")
+    for host in hosts.all:
+        remedy = re.search(r"to '(.*?)'", refusal(host, f"{CHECK}:3 starts keepalived"))[1]
+        host.put(CHECK, script.format(remedy), 0o755)
+    assert_fails_over_with_both_daemons(hosts)
+
+
+def test_a_notify_script_may_not_restart_keepalived(hosts):
+    hosts.start("notify_fault '/bin/systemctl restart keepalived'",
+                "systemctl enable --now keepalived nginx")
+    refusal(hosts.master, "try-restart")
+
+
+def test_a_check_must_replace_a_real_server_that_stops_keepalived(hosts):
+    """keepalived is not reloaded, so it needs no IPVS."""
+    hosts.start()
+    hosts.put(CHECK, f"#!/bin/sh\n{STOP}\n", 0o755)
+    for host in hosts.all:
+        host.put(CONF, host.path(CONF).read_text() + f"virtual_server {switch_hosts.VIP} 80 {{\n"
+                 f"real_server {host.host.v4} 80 {{\nnotify_down {CHECK}\n}}\n}}\n")
+        import_advice.convert(host)
+        check = re.search(r"such as: (.*)", refusal(host, f"{CHECK}:2 stops keepalived"))[1]
+        host.put(RESULT, f"{host.path(RESULT).read_text()}{check}\n")
+    hosts.migrate()
+    hosts.master.shell("systemctl stop nginx")
+    hosts.wait_served("n2")

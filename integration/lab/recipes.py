@@ -82,8 +82,10 @@ def install_awaited_haproxy(host: server_host.ServerHost) -> None:
 def install_redis(host: server_host.ServerHost, more: str = "") -> None:
     host.put("/etc/redis/redis.conf", REDIS_CONF + more)
     host.path("/var/lib/redis/dump.rdb").unlink(missing_ok=True)
-    # The unit's user namespace cannot be made inside systemd-nspawn.
-    host.put(f"{server_host.UNITS}/redis-server.service.d/lab.conf", "[Service]\nPrivateUsers=no\n")
+    # The unit's user namespace cannot be made inside systemd-nspawn. A newer compiler may have
+    # installed libatomic outside the directories from which the unit lets Redis execute.
+    host.put(f"{server_host.UNITS}/redis-server.service.d/lab.conf",
+             "[Service]\nPrivateUsers=no\nNoExecPaths=\n")
 
 
 def install_slowly_copying_redis(host: server_host.ServerHost) -> None:

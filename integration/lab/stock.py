@@ -100,6 +100,18 @@ class Host(systemd.Debian):
                          f"echo {USER}:{PASSWORD} | chpasswd")
         assert done.returncode == 0, done.stdout
 
+    def cut_power(self, net: network.Network) -> None:
+        """The host sends nothing more, not even a reset, and its kernel forgets the addresses."""
+        net.isolate(self.host.name)
+        self.kill()
+        self.host.ns.ip("addr flush dev eth0 scope global", "neigh flush all")
+
+    def power_on(self, net: network.Network) -> None:
+        self.host.add_address(f"{self.host.v4}/16")
+        self.host.add_address(f"{self.host.v6}/64")
+        net.heal()
+        super().boot()
+
     def allow_login(self, key: pathlib.Path) -> None:
         """Lets the owner of the key log in as the user."""
         public = key.with_suffix(".pub").read_text().strip()

@@ -1,0 +1,230 @@
+# SPDX-License-Identifier: MIT
+"""A primary and a replica on stock hosts, and clients that write to them through the VIP."""
+import abc
+import contextlib
+import itertools
+import re
+import socket
+import threading
+import time
+from typing import Callable, Iterator
+
+import psycopg2  # type: ignore[import]
+
+from lab import netns, pages, stock
+from lab.stock import VIP, Host
+
+PAGE = "docs/howto/postgresql.md"
+CONFIGURATION = "# /etc/vipgossip/vipgossip.conf"
+PAUSE_SECONDS = 0.05
+# A thread also ends if its test forgets it.
+LIFETIME_SECONDS = 1200
+Write = Callable[[str], None]
+
+
+class Pair(abc.ABC):
+    """Installs the database on both hosts. The first is the primary."""
+
+    def __init__(self, site: stock.Site) -> None:
+        self.site = site
+
+    @abc.abstractmethod
+    def connect(self) -> contextlib.AbstractContextManager[Write]:
+        """Connects to the VIP. A write raises OSError or psycopg2.Error unless it is confirmed."""
+
+    @abc.abstractmethod
+    def stored(self, host: Host) -> set[str]:
+        """Returns the writes that this host has."""
+
+    @abc.abstractmethod
+    def is_primary(self, host: Host) -> bool:
+        """Returns whether the database on this host accepts writes."""
+
+    @abc.abstractmethod
+    def is_streaming(self, primary: Host) -> bool:
+        """Returns whether a replica follows this host."""
+
+    def switch_over(self, primary: Host, replica: Host) -> None:
+        """Does what the operator has to do after a drain."""
+
+    def fail_over(self, replica: Host) -> None:
+        """Does what the operator has to do after a power cut."""
+
+    def rejoin(self, old_primary: Host) -> None:
+        """Does what the operator has to do once the old primary has returned."""
+
+
+class Postgresql(Pair):
+    """Follows the how-to. `omitted` are settings to leave at their defaults."""
+
+    def __init__(self, site: stock.Site, omitted: tuple[str, ...] = ()) -> None:
+        super().__init__(site)
+        primary, replica = site.pair
+        configuration = self.block(CONFIGURATION)
+        for setting in omitted:
+            configuration, count = re.subn(rf" +{setting} = \w+", "", configuration)
+            assert count == 1
+        site.follow(self.block("apt-get install"))
+        primary.follow(self.block("su - postgres -c psql"))
+        self.rejoin(replica)
+        site.follow(self.block("cat >/usr/local/bin"), configuration,
+                    self.block("systemctl restart vipgossipd"))
+        self.query(primary, "create role app login password 'app'; "
+                            "create table writes (name text); grant insert on writes to app")
+
+    @staticmethod
+    def block(start: str) -> str:
+        text = pages.block(PAGE, start).replace("PASTE-THE-PASSWORD-HERE", stock.PASSWORD)
+        return stock.localize(text)
+
+    @staticmethod
+    def query(host: Host, text: str) -> str:
+        """Returns the result, or nothing after an error."""
+        done = host.call("setpriv", "--reuid=postgres", "/usr/lib/postgresql/15/bin/psql",
+                         "-XAt", "-d", "user=postgres connect_timeout=10", "-c", text)
+        return str(done.stdout) if done.returncode == 0 else ""
+
+    @contextlib.contextmanager
+    def connect(self) -> Iterator[Write]:
+        with contextlib.closing(psycopg2.connect(
+                host=VIP, user="app", password="app", dbname="postgres", connect_timeout=2,
+                keepalives_idle=2, tcp_user_timeout=4000)) as connection:
+            connection.autocommit = True
+            yield lambda name: connection.cursor().execute("insert into writes values (%s)", [name])
+
+    def stored(self, host: Host) -> set[str]:
+        return set(self.query(host, "select name from writes").split())
+
+    def is_primary(self, host: Host) -> bool:
+        return self.query(host, "select pg_is_in_recovery()") == "f\n"
+
+    def is_streaming(self, primary: Host) -> bool:
+        return primary.paste(self.block('su - postgres -c "psql')) == "streaming\n"
+
+    def switch_over(self, primary: Host, replica: Host) -> None:
+        primary.follow(self.block("touch /var/lib/postgresql"))
+        self.fail_over(replica)
+        primary.follow(self.block("systemctl start postgresql"))
+
+    def fail_over(self, replica: Host) -> None:
+        replica.follow(self.block("pg_ctlcluster"))
+
+    def rejoin(self, old_primary: Host) -> None:
+        old_primary.follow(self.block("systemctl stop postgresql"))
+
+
+class Redis(Pair):
+    """Notify scripts make the holder the primary. The first host is preferred."""
+
+    def __init__(self, site: stock.Site) -> None:
+        super().__init__(site)
+        for host, peer in itertools.permutations(site.pair):
+            host.paste(f"""apt-get install -y redis-server
+printf '%s\\n' 'bind *' 'protected-mode no' >>/etc/redis/redis.conf
+mkdir /etc/systemd/system/redis-server.service.d
+printf '[Service]\\nPrivateUsers=no\\n' >/etc/systemd/system/redis-server.service.d/nspawn.conf
+systemctl daemon-reload
+systemctl restart redis-server
+cat >/usr/local/bin/follow-vip <<'END'
+#!/bin/sh
+until redis-cli ping | grep -q PONG; do sleep 0.2; done
+case $1 in
+MASTER) redis-cli replicaof no one ;;
+BACKUP) redis-cli replicaof {peer.host.v4} 6379 ;;
+esac
+END
+chmod 755 /usr/local/bin/follow-vip
+""")
+        site.follow(f"""{CONFIGURATION}
+cluster = "web"
+node "node-1" {{ priority = 200 }}
+vip "db" {{
+    address = "{VIP}"
+    notify "any" {{ exec = "/usr/local/bin/follow-vip" }}
+}}
+""", "systemctl stop vipgossipd\n")
+        for host in site.pair:
+            host.paste("systemctl start vipgossipd\n")
+            site.wait(lambda: site.holders(VIP), "the first host has the VIP")
+
+    @contextlib.contextmanager
+    def connect(self) -> Iterator[Write]:
+        with socket.create_connection((VIP, 6379), 2) as connection:
+            def write(name: str) -> None:
+                connection.sendall(f"SADD writes {name}\r\n".encode())
+                if connection.recv(4096) != b":1\r\n":
+                    raise OSError("the write was refused")
+            yield write
+
+    def stored(self, host: Host) -> set[str]:
+        return set(host.run("smembers", "writes", program="redis-cli").split())
+
+    def is_primary(self, host: Host) -> bool:
+        return "role:master" in host.run("info", "replication", program="redis-cli")
+
+    def is_streaming(self, primary: Host) -> bool:
+        return "state=online" in primary.run("info", "replication", program="redis-cli")
+
+
+class Loop(abc.ABC):
+    """Repeats step() in a thread, until close()."""
+
+    def __init__(self) -> None:
+        self.is_closed = threading.Event()
+        self.deadline = time.monotonic() + LIFETIME_SECONDS
+        self.thread = threading.Thread(target=self.run, daemon=True)
+        self.thread.start()
+
+    def pause(self, seconds: float = PAUSE_SECONDS) -> bool:
+        """Waits, and returns whether to go on."""
+        return not self.is_closed.wait(seconds) and time.monotonic() < self.deadline
+
+    def run(self) -> None:
+        while self.pause():
+            self.step()
+
+    @abc.abstractmethod
+    def step(self) -> None:
+        ...
+
+    def close(self) -> None:
+        assert self.thread.is_alive(), "the thread has ended early"
+        self.is_closed.set()
+        self.thread.join()
+
+
+class Writer(Loop):
+    """Writes up to 20 times a second. Like a connection pool, it reconnects only after an error."""
+
+    def __init__(self, pair: Pair, name: str, ns: netns.Netns) -> None:
+        self.pair, self.name, self.ns = pair, name, ns
+        self.numbers = itertools.count()
+        self.confirmed: list[str] = []
+        super().__init__()
+
+    def step(self) -> None:
+        with contextlib.suppress(OSError, psycopg2.Error), self.ns.inside(), \
+                self.pair.connect() as write:
+            while self.pause():
+                write(name := f"{self.name}:{next(self.numbers)}")
+                self.confirmed.append(name)
+
+
+class TwoPrimaries(Loop):
+    """Measures the longest time for which a node's status was OK beside two primaries."""
+
+    def __init__(self, pair: Pair) -> None:
+        self.pair = pair
+        self.since: float | None = None
+        self.longest_seconds = 0.0
+        super().__init__()
+
+    def step(self) -> None:
+        hosts, now = self.pair.site.pair, time.monotonic()
+        if all(map(self.pair.is_primary, hosts)) and any(
+                (host.status() or {}).get("status") == "ok" for host in hosts):
+            self.since = self.since or now
+            self.longest_seconds = max(self.longest_seconds, now - self.since)
+        else:
+            self.since = None
+        self.pause(0.5)

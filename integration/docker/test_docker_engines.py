@@ -76,6 +76,12 @@ def test_a_drained_worker_gives_the_vip_away_and_takes_it_back(lab):
     cluster.wait_holder("n1", seconds=PATIENCE)
 
 
+def test_a_worker_causes_no_errors_in_its_engines_log(lab):
+    cluster, swarm = lab
+    cluster.quiet(3, lambda: cluster["n1"].status()["checks"][0]["ok"])
+    assert "/nodes" not in (swarm.engines["n1"].directory / "log").read_text()
+
+
 def test_a_drained_manager_gives_the_vip_away_as_well(lab):
     cluster, swarm = lab
     swarm.update("n1", "pause")

@@ -3,8 +3,8 @@
  * The docker check passes if the Docker engine replies and its swarm is active. Since API 1.42,
  * /_ping reports both cheaply (in the Swarm header). Only /info has all the details, but Docker
  * starts two programs for each such request, so /info is requested only periodically and after a
- * change. With any API version, /nodes reveals a change: a manager replies with a list, other nodes
- * with an error message that depends on their state.
+ * change. With any API version, /nodes reveals that a node is no longer a manager. Other nodes do
+ * not request it, because Docker logs each refusal as an error.
  *
  * A manager whose swarm has lost quorum is healthy, because its tasks keep running. /info may then
  * be slow, as it contacts the other managers, but that says nothing about this node.
@@ -26,7 +26,8 @@
 #include <string.h>
 
 /* The number of runs between two /info requests when nothing seems to change, so that a move to
- * another swarm is noticed. The second value applies while the swarm reports an error. */
+ * another swarm is noticed. The second value applies while the swarm reports an error, or the
+ * check fails. */
 #define INFO_EVERY_RUNS     30
 #define INFO_EVERY_ON_ERROR 5
 
@@ -129,25 +130,20 @@ static void end_run(struct task *task)
               lacks_nodes ? NODES_UNKNOWN_TEXT : "", lacks_nodes ? engine->nodes_error : "");
 }
 
-/* Requests /nodes if this run still needs it, and otherwise ends the run. If /_ping reports the
- * swarm state, only a manager needs /nodes. A manager without quorum is skipped, as it would not
- * reply. */
+/* Requests /nodes on a manager if this run still needs it, and otherwise ends the run. A manager
+ * without quorum is skipped, as it would not reply. */
 static void request_nodes_if_due(struct task *task)
 {
     const struct docker_state *engine = task->state;
 
-    if (engine->fingerprint != 0 || engine->has_error ||
-        (engine->state[0] != '\0' && !engine->is_manager)) {
+    if (engine->fingerprint != 0 || engine->has_error || !engine->is_manager) {
         end_run(task);
         return;
     }
     /* A timeout here does not change the outcome, but makes the next run request /info. */
-    if (engine->is_manager)
-        task_set_timeout_result(task, engine->outcome,
-                                "%s" NODES_UNKNOWN_TEXT "/nodes timed out after %" PRIu64 " ms",
-                                engine->detail, task_timeout_ms(task));
-    else
-        task_set_timeout_result(task, engine->outcome, "%s", engine->detail);
+    task_set_timeout_result(task, engine->outcome,
+                            "%s" NODES_UNKNOWN_TEXT "/nodes timed out after %" PRIu64 " ms",
+                            engine->detail, task_timeout_ms(task));
     send_request(task, "/nodes", on_nodes);
 }
 
@@ -180,7 +176,7 @@ static void fail_inactive_swarm(struct task *task, const char *state, const char
         engine->outcome = IPC_OUTCOME_FAILED;
         (void)snprintf(engine->detail, sizeof(engine->detail), "%s%s%s", states[i].sentence,
                        more[0] != '\0' ? ": " : "", more);
-        request_nodes_if_due(task);
+        end_run(task);
         return;
     }
     (void)snprintf(sentence, sizeof(sentence), "unknown swarm state \"%.32s\"", state);
@@ -356,9 +352,10 @@ static void request_info(struct task *task, bool is_active)
 static void request_info_if_due(struct task *task, bool is_active)
 {
     const struct docker_state *engine = task->state;
+    const bool is_faulty = engine->has_error || engine->outcome == IPC_OUTCOME_FAILED;
 
     if (engine->runs_since_info == 0 ||
-        engine->runs_since_info > (engine->has_error ? INFO_EVERY_ON_ERROR : INFO_EVERY_RUNS))
+        engine->runs_since_info > (is_faulty ? INFO_EVERY_ON_ERROR : INFO_EVERY_RUNS))
         request_info(task, is_active);
     else
         request_nodes_if_due(task);

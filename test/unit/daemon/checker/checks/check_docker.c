@@ -20,11 +20,9 @@
 #define OLD                     {"/_ping", 200, VERSION, "OK", 0}
 #define NEW(state)              NEW_TIMES(state, 0)
 #define NEW_TIMES(state, times) {"/_ping", 200, VERSION "\r\nSwarm: " state, "OK", times}
-/* GET /nodes where the node is no manager. */
-#define NO_MANAGER(why, times) {"/nodes", 503, nullptr, "{\"message\":\"" why "\"}", times}
-#define NO_NODES               {"/nodes", 200, nullptr, "[]", 0}
-#define INFO(state, more)      INFO_TIMES(state, more, 0)
-#define INFO_ONCE(state, more) INFO_TIMES(state, more, 1)
+#define NO_NODES                {"/nodes", 200, nullptr, "[]", 0}
+#define INFO(state, more)       INFO_TIMES(state, more, 0)
+#define INFO_ONCE(state, more)  INFO_TIMES(state, more, 1)
 #define INFO_TIMES(state, more, times) \
     {"/info", 200, nullptr, "{\"Swarm\":{\"LocalNodeState\":\"" state "\"" more "}}", times}
 #define MANAGER        ",\"ControlAvailable\":true"
@@ -65,9 +63,9 @@ static void expect_soon(const struct run *run, enum ipc_outcome outcome, const c
 
 static const struct engine_case sentences[] = {
     {{OLD, INFO("active", MANAGER), NO_NODES}, IPC_OUTCOME_OK, "swarm active, manager"},
-    {{OLD, INFO("active", ""), NO_MANAGER("a worker", 0)}, IPC_OUTCOME_OK, "swarm active, worker"},
+    {{OLD, INFO("active", "")}, IPC_OUTCOME_OK, "swarm active, worker"},
     {{OLD, INFO("active", MANAGER BECAUSE(NO_LEADER))}, IPC_OUTCOME_OK, "swarm active, " NO_LEADER},
-    {{OLD, INFO("inactive", ""), NO_MANAGER("no swarm", 0)},
+    {{OLD, INFO("inactive", "")},
      IPC_OUTCOME_FAILED,
      "this node is not in a swarm: run 'docker swarm join'"},
     {{OLD, INFO("pending", "")}, IPC_OUTCOME_FAILED, "this node is waiting to join its swarm"},
@@ -80,7 +78,7 @@ static const struct engine_case sentences[] = {
     {{OLD, INFO("error", "")},
      IPC_OUTCOME_FAILED,
      "this node's swarm state is \"error\": see 'docker info'"},
-    {{OLD, INFO("locked", ""), NO_MANAGER("encrypted", 0)},
+    {{OLD, INFO("locked", "")},
      IPC_OUTCOME_FAILED,
      "the swarm is locked after a restart: run 'docker swarm unlock'"},
     {{OLD, INFO("odd", "")}, IPC_OUTCOME_FAILED, "unknown swarm state \"odd\""},
@@ -112,19 +110,6 @@ static const struct engine_case sentences[] = {
      "malformed reply to /info"},
 };
 
-/* What has no answer hangs for the whole timeout; an engine that is no manager says so. */
-static void answer_for_nodes(struct fake_docker *docker)
-{
-    for (unsigned i = 0; i < FAKE_DOCKER_PATHS; i++) {
-        if (docker->answers[i].path == nullptr) {
-            docker->answers[i] = (struct fake_answer)NO_MANAGER("no manager", 0);
-            return;
-        }
-        if (strcmp(docker->answers[i].path, "/nodes") == 0)
-            return;
-    }
-}
-
 static void test_each_answer_of_an_engine_has_its_sentence(void **)
 {
     for (size_t i = 0; i < sizeof(sentences) / sizeof(sentences[0]); i++) {
@@ -133,7 +118,6 @@ static void test_each_answer_of_an_engine_has_its_sentence(void **)
 
         fake_docker_init(&docker);
         memcpy(docker.answers, sentences[i].answers, sizeof(docker.answers));
-        answer_for_nodes(&docker);
         fake_docker_serve(&docker);
         run = run_against(&docker);
         start(run);
@@ -325,9 +309,7 @@ static void test_a_manager_that_is_one_no_more_takes_its_word_back_at_once(void 
 static void test_info_is_asked_once_while_nothing_changes(void **)
 {
     static const struct engine_case cases[] = {
-        {{OLD, INFO_TIMES("active", "", 2), NO_MANAGER("a worker", 0)},
-         IPC_OUTCOME_OK,
-         "swarm active, worker"},
+        {{OLD, INFO_TIMES("active", "", 2)}, IPC_OUTCOME_OK, "swarm active, worker"},
         {{OLD, INFO_TIMES("active", MANAGER, 2), NO_NODES},
          IPC_OUTCOME_OK,
          "swarm active, manager"},
@@ -335,7 +317,7 @@ static void test_info_is_asked_once_while_nothing_changes(void **)
         {{NEW("active/manager"), INFO_TIMES("active", MANAGER, 2), NO_NODES},
          IPC_OUTCOME_OK,
          "swarm active, manager"},
-        {{OLD, INFO_TIMES("inactive", "", 2), NO_MANAGER("no swarm", 0)},
+        {{OLD, INFO_TIMES("inactive", "", 2)},
          IPC_OUTCOME_FAILED,
          "this node is not in a swarm: run 'docker swarm join'"},
     };
@@ -375,11 +357,37 @@ static void test_an_optional_swarm_is_required_once_the_node_has_joined(void **)
     fake_docker_close(&docker);
 }
 
-/* An old engine says with /_ping only that it lives. */
-static void test_a_node_that_leaves_its_swarm_is_found_out_at_once(void **)
+/* Docker logs each refused request as an error. Here it would hang, and so change the result. */
+static void test_only_a_manager_requests_the_nodes(void **)
 {
-    const struct fake_answer answers[] = {OLD, INFO_TIMES("active", "", 2), INFO("inactive", ""),
-                                          NO_MANAGER("a worker", 5), NO_MANAGER("no swarm", 0)};
+    static const struct engine_case cases[] = {
+        {{OLD, INFO_ONCE("active", "")}, IPC_OUTCOME_OK, "swarm active, worker"},
+        {{OLD, INFO_ONCE("inactive", "")}, IPC_OUTCOME_OK, "Docker runs, without a swarm"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct fake_docker docker;
+        struct run *run = new_run();
+
+        fake_docker_init(&docker);
+        memcpy(docker.answers, cases[i].answers, sizeof(docker.answers));
+        fake_docker_serve(&docker);
+        add_check(run, CONF_CHECK_DOCKER, docker.socket)->is_swarm_optional = true;
+        run->setup.conf.checks[0].interval_ns = 10 * NS_PER_MS;
+        start(run);
+        for (int n = 0; n < 10; n++)
+            expect(run, cases[i].outcome, cases[i].detail);
+        finish(run);
+        fake_docker_close(&docker);
+    }
+}
+
+/* An old engine says with /_ping only that it lives. */
+static void test_an_old_engine_shows_each_change_of_its_role(void **)
+{
+    static const char *const outside = "this node is not in a swarm: run 'docker swarm join'";
+    const struct fake_answer answers[] = {OLD, INFO_ONCE("inactive", ""), INFO_ONCE("active", ""),
+                                          INFO("inactive", "")};
     struct fake_docker docker;
     struct run *run;
 
@@ -387,10 +395,13 @@ static void test_a_node_that_leaves_its_swarm_is_found_out_at_once(void **)
     memcpy(docker.answers, answers, sizeof(answers));
     fake_docker_serve(&docker);
     run = run_against(&docker);
+    run->setup.conf.checks[0].interval_ns = 10 * NS_PER_MS;
     start(run);
     for (int n = 0; n < 5; n++)
+        expect(run, IPC_OUTCOME_FAILED, outside);
+    for (int n = 0; n < 30; n++)
         expect(run, IPC_OUTCOME_OK, "swarm active, worker");
-    expect(run, IPC_OUTCOME_FAILED, "this node is not in a swarm: run 'docker swarm join'");
+    expect(run, IPC_OUTCOME_FAILED, outside);
     finish(run);
     fake_docker_close(&docker);
 }
@@ -473,7 +484,8 @@ int main(void)
         cmocka_unit_test(test_what_is_not_known_is_not_said),
         cmocka_unit_test(test_a_manager_that_is_one_no_more_takes_its_word_back_at_once),
         cmocka_unit_test(test_info_is_asked_once_while_nothing_changes),
-        cmocka_unit_test(test_a_node_that_leaves_its_swarm_is_found_out_at_once),
+        cmocka_unit_test(test_only_a_manager_requests_the_nodes),
+        cmocka_unit_test(test_an_old_engine_shows_each_change_of_its_role),
         cmocka_unit_test(test_an_optional_swarm_is_required_once_the_node_has_joined),
         cmocka_unit_test(test_an_info_without_end_is_named),
         cmocka_unit_test(test_a_node_that_is_in_no_swarm_says_so),

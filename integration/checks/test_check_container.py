@@ -147,6 +147,20 @@ def test_each_way_out_of_service_and_back(following):
         cluster.wait_holder("n1")
 
 
+@timing.sensitive()
+def test_a_stop_signal_outlasts_the_event_stream_but_not_a_restart(following):
+    cluster, engine = following(**OFTEN)
+    task = engine.task("proxy")
+    start_held(cluster, engine)
+    task.kill(signal.SIGTERM)
+    wait_status(cluster, "n1", 2, f"container {task.name} is stopping")
+    engine.overrides["/events"] = (403, b"forbidden")
+    engine.emit(None)
+    cluster.quiet(1, lambda: not cluster.holders())
+    task.start()
+    cluster.wait_holder("n1")
+
+
 @pytest.mark.parametrize("has_events", [True, False])
 def test_the_health_of_a_podman_container_counts(following, has_events):
     cluster, engine = following(**(NEVER if has_events else OFTEN))

@@ -35,6 +35,7 @@ class Container:
         self.health: Optional[str] = None
         self.config: dict[str, Any] = {}
         self.created = int(time.time())
+        self.starts = 0
         self.image = "sha256:" + "0" * 64
         self.ports: list[dict[str, Any]] = []
         self.networks: dict[str, dict[str, str]] = {}
@@ -68,6 +69,7 @@ class Container:
         self.engine.emit(self.event(action, **attributes))
 
     def start(self) -> None:
+        self.starts += 1
         for endpoint in self.networks.values():
             endpoint["EndpointID"] = secrets.token_hex(32)
         self.change("running", "start")
@@ -110,8 +112,8 @@ class Container:
                 "NetworkSettings": {"Networks": self.networks}}
 
     def details(self) -> dict[str, Any]:
-        return {"Config": self.config,
-                "State": {"Health": {"Status": self.health}} if self.health else {}}
+        health = {"Health": {"Status": self.health}} if self.health else {}
+        return {"Config": self.config, "State": {"StartedAt": f"run {self.starts}", **health}}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):

@@ -29,6 +29,7 @@ static void report_summary(struct task *task, bool ends_run)
     const struct containers_summary summary = containers_judge(&view->containers, uv_hrtime());
 
     check_state->reported = summary;
+    task->lingers = summary.lingers;
     task->is_global = view->containers.is_global;
     if (ends_run)
         task_done(task, outcome_of(&summary), "%s%s", summary.detail,

@@ -82,6 +82,7 @@ void task_report(struct task *task, enum ipc_outcome outcome, const char *detail
 {
     struct ipc_result result = {.type = IPC_CHECKER_RESULT,
                                 .is_global = task->is_global,
+                                .lingers = task->lingers && outcome == IPC_OUTCOME_GONE,
                                 .outcome = apply_start_period(task, outcome),
                                 .generation = task->setup->generation};
 

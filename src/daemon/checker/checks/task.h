@@ -32,6 +32,7 @@ struct task {
     uv_timer_t timeout;
     unsigned open_timers;
     bool running;
+    bool lingers;                     /* see struct ipc_result */
     bool is_global;                   /* the check follows a global Swarm service */
     bool is_overdue;                  /* the timeout has expired, and the run gets one last poll */
     bool has_risen;                   /* the check has passed `rise` times in a row since startup */

@@ -12,10 +12,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define STOP_TIMEOUT_NS (10 * NS_PER_S) /* Docker's default */
-/* A container that still runs this long after its stop timeout was only sent a signal, and is not
- * stopping. */
-#define STOP_MARGIN_NS (10 * NS_PER_S)
+/* An exit this soon after Ctrl-C is no crash. */
+constexpr uint64_t INTERRUPT_NS = 10 * NS_PER_S;
+/* Even a slow Docker lists an exit within this time. */
+constexpr uint64_t EXIT_LISTED_NS = 20 * NS_PER_S;
+
 #define BACKOFF_MIN_NS (20 * NS_PER_MS)
 #define BACKOFF_MAX_NS (10 * NS_PER_S)
 /* Docker's list usually follows an event within 50 ms. If the state does not show whether it has,
@@ -112,7 +113,6 @@ static struct container *add_container(struct containers *containers, const char
                                     .outdated_facts = BIT(CONTAINER_FACTS) - 1,
                                     .state = CONTAINER_STOPPING,
                                     .health = CONTAINER_RUNNING,
-                                    .stop_timeout_ns = STOP_TIMEOUT_NS,
                                     .started_ns = now_ns,
                                     .seen_ns = now_ns};
     if (containers->name[0] != '\0')
@@ -150,7 +150,8 @@ static void copy_image_labels(const struct containers *containers, struct contai
 /* A restarted container may have another address, and is not yet as healthy as it was. */
 static void note_restart(struct container *container, uint64_t now_ns)
 {
-    container->stops_until_ns = container->interrupted_until_ns = 0;
+    container->stopped_ns = container->interrupted_until_ns = 0;
+    container->run = 0;
     container->is_condemned = false;
     container->started_ns = container->seen_ns = now_ns;
     container->has_served = container->has_exited = container->is_refused = false;
@@ -160,6 +161,11 @@ static void note_restart(struct container *container, uint64_t now_ns)
     json_object_clear(container->left_networks);
     set_fact(container, CONTAINER_GATEWAY, nullptr);
     set_fact(container, CONTAINER_DETAILS, nullptr);
+}
+
+static bool is_signalled(const struct container *container)
+{
+    return container->stopped_ns != 0 && !container->has_exited;
 }
 
 static void note_exit(struct container *container)
@@ -183,6 +189,14 @@ static bool has_new_endpoint(json_t *before, const json_t *after)
     return false;
 }
 
+/* Returns true if the container is stopping, whatever the list says. A container that is listed as
+ * running long after its exit has restarted, and that event was lost. */
+static bool overrules_list(const struct container *container, uint64_t now_ns)
+{
+    return is_signalled(container) ||
+           (container->stopped_ns != 0 && now_ns < container->stopped_ns + EXIT_LISTED_NS);
+}
+
 static void apply_entry(const struct containers *containers, struct container *container,
                         json_t *item, const struct containers_reply *reply)
 {
@@ -190,7 +204,7 @@ static void apply_entry(const struct containers *containers, struct container *c
     const json_t *after = networks_in(item);
     const bool is_moved = has_new_endpoint(before, after);
     const enum container_state state =
-        reply->now_ns < container->stops_until_ns ? CONTAINER_STOPPING : state_from_list(item);
+        overrules_list(container, reply->now_ns) ? CONTAINER_STOPPING : state_from_list(item);
 
     if ((container->has_served && is_moved) ||
         (container->has_exited && state != CONTAINER_STOPPING))
@@ -285,6 +299,9 @@ bool containers_apply_list(struct containers *containers, const struct container
         if (container != nullptr && !has_changed_since(container, reply->sent_ns) &&
             !is_lagging(container, item, reply->sent_ns))
             apply_entry(containers, container, item, reply);
+        /* Only the details reveal a restart whose events were lost. */
+        if (container != nullptr && is_signalled(container) && container->run != 0)
+            container->outdated_facts |= BIT(CONTAINER_DETAILS);
     }
     json_decref(list);
     return is_list;
@@ -355,17 +372,17 @@ static void apply_event(struct container *container, const json_t *event, uint64
 
     if (strcmp(action, "die") == 0 || strcmp(action, "died") == 0 ||
         (strcmp(action, "kill") == 0 && is_stop_signal(container, signal))) {
-        const bool is_ordered = strcmp(action, "kill") == 0 || now_ns < container->stops_until_ns;
+        const bool is_ordered = strcmp(action, "kill") == 0 || container->stopped_ns != 0;
 
         container->is_condemned |=
             state == CONTAINER_UNHEALTHY && container->labels.is_of_swarm && is_ordered;
         state = CONTAINER_STOPPING;
         container->has_crashed = !is_ordered;
-        container->stops_until_ns = now_ns + container->stop_timeout_ns + STOP_MARGIN_NS;
+        container->stopped_ns = now_ns;
         if (strcmp(action, "kill") != 0 || signal == SIGKILL)
             note_exit(container);
     } else if (strcmp(action, "kill") == 0 && (signal == SIGINT || signal == SIGQUIT)) {
-        container->interrupted_until_ns = now_ns + container->stop_timeout_ns;
+        container->interrupted_until_ns = now_ns + INTERRUPT_NS;
     } else if (strcmp(action, "start") == 0) {
         note_restart(container, now_ns);
     } else if (strcmp(action, "pause") == 0) {
@@ -423,7 +440,7 @@ static void note_ending(struct endings *endings, const struct container *contain
     const json_t *attributes = json_object_get(json_object_get(event, "Actor"), "Attributes");
     const char *action = docker_string(event, "Action");
     const bool has_died = strcmp(action, "die") == 0 || strcmp(action, "died") == 0;
-    const bool has_stop_signal = now_ns < container->stops_until_ns && !container->has_crashed;
+    const bool has_stop_signal = container->stopped_ns != 0 && !container->has_crashed;
     const bool is_ordered =
         has_stop_signal || now_ns < container->interrupted_until_ns || strcmp(action, "stop") == 0;
     const struct container_exit exit = {
@@ -490,7 +507,9 @@ bool containers_apply_event(struct containers *containers, const json_t *event, 
 void containers_forget_events(struct containers *containers)
 {
     for (struct container *each = containers->first; each != nullptr; each = each->next) {
-        each->stops_until_ns = each->lags_until_ns = 0;
+        if (each->run == 0 || each->has_exited)
+            each->stopped_ns = 0;
+        each->lags_until_ns = 0;
         json_object_clear(each->left_networks);
     }
     endings_note_removal(&containers->endings, nullptr);
@@ -512,6 +531,8 @@ unsigned container_due_facts(const struct container *container)
         return BIT(CONTAINER_ENTRY);
     if (container->state != CONTAINER_STOPPING)
         return container->outdated_facts & container->wanted_facts;
+    if (is_signalled(container) && container->run != 0)
+        return container->outdated_facts & BIT(CONTAINER_DETAILS);
     if (!container->has_crashed || container->facts[CONTAINER_ENTRY] == nullptr)
         return 0;
     return container->outdated_facts & container->wanted_facts & BIT(CONTAINER_IMAGE);
@@ -562,6 +583,19 @@ static void apply_filtered_list(const struct containers *containers, struct cont
     note_exit(container);
 }
 
+/* An unusable reply is not requested again. */
+static void apply_details(struct container *container, const json_t *details, uint64_t now_ns)
+{
+    const uint32_t run = container->run;
+
+    state_apply_details(container, details);
+    set_fact(container, CONTAINER_DETAILS, json_true());
+    if (run != 0 && container->run != run) {
+        note_restart(container, now_ns);
+        container->outdated_facts |= BIT(CONTAINER_ENTRY);
+    }
+}
+
 /* Applies any other reply. An image or a network that does not exist has no labels or endpoints.
  * A failure does not replace what is known. */
 static void apply_fact(struct container *container, enum container_fact fact, json_t *document,
@@ -569,11 +603,6 @@ static void apply_fact(struct container *container, enum container_fact fact, js
 {
     json_t *value = document;
 
-    if (fact == CONTAINER_DETAILS) { /* an unusable reply is not requested again */
-        state_apply_details(container, document);
-        set_fact(container, fact, json_true());
-        return;
-    }
     if (fact == CONTAINER_IMAGE)
         value = json_object_get(json_object_get(document, "Config"), "Labels");
     else if (fact == CONTAINER_GATEWAY)
@@ -610,6 +639,8 @@ bool containers_apply_fact(struct containers *containers, const char *id, enum c
 
     if (fact == CONTAINER_ENTRY && json_is_array(document))
         apply_filtered_list(containers, container, document, reply);
+    else if (fact == CONTAINER_DETAILS && reply->status != 0)
+        apply_details(container, document, reply->now_ns);
     else if (fact != CONTAINER_ENTRY && reply->status != 0)
         apply_fact(container, fact, document, reply->status);
     json_decref(document);
@@ -621,6 +652,19 @@ bool containers_apply_fact(struct containers *containers, const char *id, enum c
                 each->facts[CONTAINER_ENTRY] != nullptr)
                 set_fact(each, fact, json_incref(container->facts[fact]));
     return is_usable;
+}
+
+const char *container_name(const struct container *container)
+{
+    const json_t *names = json_object_get(container->facts[CONTAINER_ENTRY], "Names");
+    const char *name = json_string_value(json_array_get(names, 0));
+
+    return name != nullptr && name[0] == '/' ? name + 1 : container->id;
+}
+
+uint64_t container_lingers_at(const struct container *container)
+{
+    return is_signalled(container) ? container->stopped_ns + IPC_LINGER_S * NS_PER_S : UINT64_MAX;
 }
 
 enum container_state container_state(const struct container *container)
@@ -638,6 +682,7 @@ struct containers_summary containers_judge(const struct containers *containers, 
     struct containers_summary ret = {.serves = false};
     const char *name = containers->name;
     enum container_state best = CONTAINER_STOPPING;
+    const struct container *stopping = nullptr;
 
     for (const struct container *each = containers->first; each != nullptr; each = each->next) {
         enum container_state state = container_state(each);
@@ -647,6 +692,8 @@ struct containers_summary containers_judge(const struct containers *containers, 
             state = CONTAINER_STARTING;
             ret.wait_ns = each->started_ns + CONTAINER_SETTLE_NS - now_ns;
         }
+        if (is_signalled(each) && each->facts[CONTAINER_ENTRY] != nullptr)
+            stopping = each;
         best = state < best ? state : best;
         ret.count += each->facts[CONTAINER_ENTRY] != nullptr ? 1 : 0;
         /* A list that lags for one container must not hold back the news of the others. */
@@ -654,7 +701,12 @@ struct containers_summary containers_judge(const struct containers *containers, 
             ret.is_pending = true;
     }
     ret.serves = best <= CONTAINER_RUNNING;
-    if (ret.count > 0)
+    stopping = best == CONTAINER_STOPPING ? stopping : nullptr;
+    ret.lingers = stopping != nullptr && now_ns >= container_lingers_at(stopping);
+    if (stopping != nullptr)
+        (void)snprintf(ret.detail, sizeof(ret.detail), "container %.73s is stopping",
+                       container_name(stopping));
+    else if (ret.count > 0)
         (void)snprintf(ret.detail, sizeof(ret.detail), "a container of %.100s %s", name,
                        words[best]);
     else if (containers->similar[0] != '\0')

@@ -41,7 +41,7 @@ enum container_fact {
     CONTAINER_IMAGE,    /* the labels of its image */
     CONTAINER_GATEWAY,  /* its endpoint on docker_gwbridge */
     CONTAINER_NETWORKS, /* the list of all networks */
-    CONTAINER_DETAILS,  /* its stop signal and, with Podman, its health; stored as `true` */
+    CONTAINER_DETAILS,  /* its stop signal, start time and Podman's health; stored as `true` */
     CONTAINER_FACTS,
 };
 
@@ -72,10 +72,12 @@ struct container {
     bool has_health_check;         /* from the details */
     bool has_fixed_port;           /* from the details: a host port was given, not picked */
     int stop_signal;               /* custom stop signal, or 0 */
-    uint64_t stop_timeout_ns;      /* from the stop signal to SIGKILL */
+    uint32_t run;                  /* from the details: changes with each start; 0 if unknown */
     uint64_t started_ns;           /* 0 if it ran before the first list */
     uint64_t seen_ns;              /* when it was added to the table or last started */
-    uint64_t stops_until_ns;       /* counts as stopping until then, even if listed as running */
+    /* The time of its stop signal or exit, or 0. It counts as stopping until it restarts, even if
+     * listed as running: Swarm and `docker stop -t` do not reveal how long it may take. */
+    uint64_t stopped_ns;
 
     /* For survey.c and tenants.c. */
     struct labels labels;
@@ -139,7 +141,8 @@ void containers_find_similar(struct containers *containers, const char *json, si
 
 /* Applies an event. Returns true if it concerns a container, whose entry is then due. */
 bool containers_apply_event(struct containers *containers, const json_t *event, uint64_t now_ns);
-/* Lets the next list overrule past events. Without the stream, a restart would go unnoticed. */
+/* Lets the next list overrule past events, because the stream has ended. A stop signal stands if
+ * the container's details can reveal a restart. */
 void containers_forget_events(struct containers *containers);
 
 /* Outdates the details of the containers whose health is known only from them. Podman's list omits
@@ -160,12 +163,19 @@ bool containers_apply_fact(struct containers *containers, const char *id, enum c
 /* Returns the endpoints in its entry, by the name of their network, or nullptr. */
 json_t *container_networks(const struct container *container);
 
+/* Returns the name in its entry, or its ID. */
+const char *container_name(const struct container *container);
+/* Returns the time from which the status points out that the container still runs after its stop
+ * signal, or UINT64_MAX if it has had none or has exited. */
+uint64_t container_lingers_at(const struct container *container);
+
 /* Returns the state, including the health from the details. */
 enum container_state container_state(const struct container *container);
 
 struct containers_summary {
     bool serves;
     bool is_pending;  /* lookups are still due, and may change the summary */
+    bool lingers;     /* `detail` names a container that is past container_lingers_at() */
     unsigned count;   /* of the service's containers */
     uint64_t wait_ns; /* time until a new container counts as ready; 0 if there is none */
     char detail[2 * IPC_DETAIL_MAX];

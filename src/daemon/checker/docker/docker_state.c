@@ -4,15 +4,14 @@
 #include "docker/docker.h"
 
 #include "common/array.h"
+#include "common/name.h"
 #include "common/number.h"
-#include "common/span.h"
 
 #include <signal.h>
 #include <string.h>
 #include <strings.h>
 
-#define STOP_TIMEOUT_MAX_S 86400
-#define DOCKER_SIGRTMIN    34
+#define DOCKER_SIGRTMIN 34
 
 /* Returns CONTAINER_RUNNING if there is no health status. Podman reports "reset" after a pause. */
 static enum container_state parse_health(const char *status)
@@ -122,8 +121,7 @@ static bool has_fixed_port(json_t *bindings)
 void state_apply_details(struct container *container, const json_t *details)
 {
     const json_t *config = json_object_get(details, "Config");
-    const json_t *timeout = json_object_get(config, "StopTimeout");
-    const json_int_t seconds = json_integer_value(timeout);
+    const char *started_at = docker_string(json_object_get(details, "State"), "StartedAt");
 
     if (config != nullptr || json_object_get(details, "State") != nullptr) {
         container->stop_signal = signal_number(docker_string(config, "StopSignal"));
@@ -133,8 +131,6 @@ void state_apply_details(struct container *container, const json_t *details)
         container->has_health_check = container->health != CONTAINER_RUNNING ||
                                       json_is_object(json_object_get(config, "Healthcheck"));
     }
-    if (json_is_integer(timeout)) /* negative means no timeout */
-        container->stop_timeout_ns =
-            (uint64_t)(seconds < 0 || seconds > STOP_TIMEOUT_MAX_S ? STOP_TIMEOUT_MAX_S : seconds) *
-            NS_PER_S;
+    if (started_at[0] != '\0')
+        container->run = name_id(started_at);
 }

@@ -421,6 +421,16 @@ static void survey_container(struct survey *survey, struct container *container)
         survey_restarting(survey, container);
 }
 
+static void note_lingering(struct survey *survey, const struct container *container)
+{
+    const uint64_t at_ns = container_lingers_at(container);
+
+    if (at_ns != UINT64_MAX && container->labels.address_count > 0 &&
+        survey_has_reached(survey, at_ns))
+        labels_add_mistake(survey->mistakes, IPC_MISTAKE_LINGERS, container->labels.service,
+                           container_name(container));
+}
+
 /* Finds the addresses of a service that has failed, and has no container left to request them. */
 static void survey_ending(struct survey *survey, struct ending *ending)
 {
@@ -448,6 +458,7 @@ void survey_run(struct survey *survey)
         find_vips(survey, each);
         if (each->vips != 0)
             survey_container(survey, each);
+        note_lingering(survey, each);
     }
     for (unsigned i = 0; i < endings->count; i++)
         survey_ending(survey, &endings->services[i]);

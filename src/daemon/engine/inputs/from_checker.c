@@ -33,6 +33,7 @@ static void on_result(struct engine *engine, const struct ipc_result *result)
     note->is_starting = result->outcome == IPC_OUTCOME_STARTING;
     note->heard = true;
     note->is_global = result->is_global != 0;
+    note->lingers = result->lingers != 0;
     note->is_error = result->outcome == IPC_OUTCOME_ERROR;
     note->heard_at = clock_now();
     memcpy(note->detail, result->detail, sizeof note->detail);

@@ -37,6 +37,7 @@ struct check_status {
     uint32_t since; /* the configuration generation in which the check last changed */
     bool heard;
     bool is_global;       /* it follows a global Swarm service */
+    bool lingers;         /* see struct ipc_result */
     bool is_error;        /* the last result was IPC_OUTCOME_ERROR */
     bool is_starting;     /* the last result was IPC_OUTCOME_STARTING */
     bool has_stalled;     /* it has failed for a stall of the checker, and has only passed since */

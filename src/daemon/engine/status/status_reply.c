@@ -81,6 +81,7 @@ static void pack_last_result(const struct engine *engine, uint8_t index,
     pack_key_uint_if(pack, STATUS_KEY(check, heard_ms), is_holder_only ? view->runs : note->heard,
                      mono_elapsed(engine->now, heard_at) / NS_PER_MS);
     pack_key_bool(pack, STATUS_KEY(check, error), has_detail && note->is_error);
+    pack_key_bool(pack, STATUS_KEY(check, lingers), has_detail && note->lingers && !note->is_error);
     pack_key_bool(pack, STATUS_KEY(check, running), view->runs);
     pack_key_bool(pack, STATUS_KEY(check, starting),
                   view->runs && (is_outdated || note->is_starting));

@@ -51,8 +51,9 @@ enum ipc_outcome : uint32_t {
 /* Checker to engine: the result of a check. The check is identified by name, because a reload may
  * change its index while the message is in flight. */
 struct ipc_result {
-    uint16_t type;      /* IPC_CHECKER_RESULT */
-    uint16_t is_global; /* not 0: the check follows a global Swarm service */
+    uint16_t type;     /* IPC_CHECKER_RESULT */
+    uint8_t is_global; /* not 0: the check follows a global Swarm service */
+    uint8_t lingers;   /* not 0: `detail` names a container that lingers; see IPC_LINGER_S */
     char check[CONF_NAME_MAX + 1];
     enum ipc_outcome outcome;
     uint32_t generation;         /* generation of the checker's configuration */
@@ -121,7 +122,7 @@ static_assert(sizeof(struct ipc_hook_result) == CONF_NAME_MAX + 1 + 12 + IPC_DET
               "no padding");
 
 struct ipc_notify {
-    uint16_t section; /* index among the VIP's notify sections */
+    uint16_t section;            /* index among the VIP's notify sections */
     enum conf_notify_when state; /* CONF_NOTIFY_MASTER to CONF_NOTIFY_STOP */
     uint8_t priority;
 };

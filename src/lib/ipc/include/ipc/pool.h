@@ -12,6 +12,9 @@
 #define IPC_MISTAKES_MAX 16
 #define IPC_SUBJECT_MAX  96 /* bytes of a mistake's subject, including the NUL */
 
+/* A container lingers if it still runs this long after its stop signal. */
+constexpr unsigned IPC_LINGER_S = 20;
+
 enum ipc_pool_type {
     IPC_POOL_TENANTS = IPC_TYPES_POOL,
     IPC_POOL_MISTAKES,
@@ -120,7 +123,9 @@ struct ipc_tenants {
     /* the container cannot send in the address's family: the address */ \
     X(EGRESS_FAMILY, "egress_family")                                    \
     /* the kernel refuses the rules for vipgossip.egress: the address */ \
-    X(EGRESS_FAILED, "egress_failed")
+    X(EGRESS_FAILED, "egress_failed")                                    \
+    /* a container lingers after its stop signal: its name */            \
+    X(LINGERS, "lingers")
 
 enum ipc_mistake_kind : uint32_t {
     IPC_MISTAKE_UNKNOWN, /* no mistake, or one that a later release has reported */

@@ -42,6 +42,28 @@ static void test_a_replica_without_a_health_check_serves_once_it_accepts(void **
     assert_true(host->of[V4].report.is_stopping);
 }
 
+/* Swarm does not say how long a task may take to stop. */
+static void test_a_container_is_stopping_from_its_stop_signal_until_it_restarts(void **state)
+{
+    struct host *host = *state;
+
+    host->replies[CONTAINER_DETAILS] = "{'State':{'StartedAt':'first'}}";
+    (void)add(host, "a", WEB PORT_80);
+    list(host);
+    emit(host, "a", "kill");
+    settle(host, 19'000);
+    EXPECT(V4, "80>80 172.17.0.2");
+    settle(host, 3'600'000);
+    containers_forget_events(&host->containers);
+    list(host);
+    EXPECT(V4, "80>80 172.17.0.2 lingers[a]");
+
+    host->replies[CONTAINER_DETAILS] = "{'State':{'StartedAt':'second'}}"; /* without an event */
+    list(host);
+    settle(host, 1000);
+    EXPECT(V4, "web! 80>80 172.17.0.2");
+}
+
 static void test_a_container_that_cannot_be_tested_is_trusted_after_a_second(void **state)
 {
     static const struct {
@@ -487,6 +509,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_a_replica_without_a_health_check_serves_once_it_accepts),
+        TEST(test_a_container_is_stopping_from_its_stop_signal_until_it_restarts),
         TEST(test_a_container_that_cannot_be_tested_is_trusted_after_a_second),
         TEST(test_with_fail_open_health_ranks_the_replicas_that_accept),
         TEST(test_a_crash_loop_is_a_tenant_that_is_down_and_not_starting),

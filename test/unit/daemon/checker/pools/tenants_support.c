@@ -144,12 +144,32 @@ void clear(struct host *host)
 
 const char *describe(struct host *host, unsigned vip)
 {
-    static const char *const kinds[IPC_MISTAKE_KIND_COUNT] = {
-        "",         "docker", "outside",     "address",    "ports",         "unpublished",
-        "misspelt", "deploy", "inherited",   "no-address", "unmapped",      "proxied",
-        "network",  "lookup", "no-ports",    "many-ports", "many-replicas", "reserved",
-        "no-task",  "closed", "unreachable", "forward",    "input",         "route",
-        "bypass"};
+    static const char *const kinds[IPC_MISTAKE_KIND_COUNT] = {"",
+                                                              "docker",
+                                                              "outside",
+                                                              "address",
+                                                              "ports",
+                                                              "unpublished",
+                                                              "misspelt",
+                                                              "deploy",
+                                                              "inherited",
+                                                              "no-address",
+                                                              "unmapped",
+                                                              "proxied",
+                                                              "network",
+                                                              "lookup",
+                                                              "no-ports",
+                                                              "many-ports",
+                                                              "many-replicas",
+                                                              "reserved",
+                                                              "no-task",
+                                                              "closed",
+                                                              "unreachable",
+                                                              "forward",
+                                                              "input",
+                                                              "route",
+                                                              "bypass",
+                                                              [IPC_MISTAKE_LINGERS] = "lingers"};
     const struct ipc_tenants *report = &host->of[vip].report;
     const struct ipc_mapping *mapping = &host->of[vip].mapping;
     FILE *out = fmemopen(host->text, sizeof(host->text), "w");

@@ -25,6 +25,7 @@
 #include "common/fd.h"
 #include "conf/environment.h"
 #include "conf/members.h"
+#include "conns/connections.h"
 #include "host/identity.h"
 #include "host/installed.h"
 #include "host/locate.h"
@@ -400,6 +401,7 @@ static bool replaces_keepalived_image(const struct parent *parent)
     /* A leftover still serves clients, so it stays until this node is about to take its place. */
     if (replaces_keepalived_image(parent))
         leftovers_delete(&parent->setup->conf);
+    connections_reclaim_port(&parent->setup->conf, parent->setup->self);
     return run_children(parent);
 }
 

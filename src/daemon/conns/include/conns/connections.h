@@ -25,6 +25,12 @@ struct connections_setup {
  * preserve connections. */
 int connections_main(const struct connections_setup *setup);
 
+/* Deletes the conntrack entries that translate packets between this node's UDP port and a peer's. A
+ * container that was started without the host's network leaves such an entry. The peers' heartbeats
+ * then refresh it for ever, and never reach this node. A NAT rule that is still wanted creates its
+ * entry again. Needs CAP_NET_ADMIN, and does nothing without it. */
+void connections_reclaim_port(const struct conf *conf, uint8_t self);
+
 /* Removes the addresses, routes, rules and devices that a stopped daemon left behind to preserve
  * connections. Returns 0 or -errno. */
 [[nodiscard]] int connections_clean_up(void);

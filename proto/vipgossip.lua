@@ -23,7 +23,7 @@ local AVAILABILITIES = {[0] = "unknown", "active", "pause", "drain"}
 local WORDS = {[0] = "none", "part", "whole"}
 local VERDICTS = {[0] = "granted", "promised", "deferred", "abstained", "refused"}
 local MESSAGES = {"offer", "ready", "chunk", "ack", "forwarding", "done", "fetch", "inventory"}
-local VIP_APPENDED = {"kept", "assigned", "service", "waiting_since", "shortfall"}
+local VIP_APPENDED = {"kept", "assigned", "service", "waiting_since", "shortfall", "global"}
 local FLAGS = {
     {"healthy", 0x01}, {"drained", 0x02}, {"witness", 0x04}, {"leaving", 0x08},
     {"sees a majority", 0x10, "majority"},
@@ -46,6 +46,7 @@ local RANGES = {
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["vip.assigned"] = {0, 3}, ["item.key_id"] = {0, 255},
     ["vote.verdict"] = {0, 4}, ["vote.rest"] = {0, 60000}, ["vip.shortfall"] = {0, 255},
+    ["vip.global"] = {0, 1},
 }
 for _, name in ipairs({"record.node", "record.incarnation", "record.seq", "unheard.node", "vip.id",
                        "question.id", "question.about", "answer.id", "ask.target", "ask.asker",
@@ -122,6 +123,7 @@ field(ProtoField.uint8, "vip.assigned", "Assignment (1 pending, 2 done, 3 failed
 id_field("vip.service", "Service that requests the pool address")
 field(ProtoField.uint32, "vip.waiting_since", "Waiting since (0: the service has the address)")
 field(ProtoField.uint32, "vip.shortfall", "Shortfall of the container (less is better)")
+field(ProtoField.uint8, "vip.global", "Has a task of a global service")
 
 field(ProtoField.uint8, "swarm.availability", "Availability in its swarm", base.DEC, AVAILABILITIES)
 field(ProtoField.uint8, "swarm.word", "Word on the others", base.DEC, WORDS)

@@ -66,11 +66,22 @@ def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
 
 
 def reboot(cluster, name, task):
-    """Docker still lists the task afterwards, as exited."""
+    """Docker removes a node's tasks in a clean shutdown."""
     task.end()
+    task.engine.containers.remove(task)
     cluster[name].stop_cleanly()
-    cluster.wait_until(lambda: cluster["n1"].vip()["verdict_cause"] == "node_stopped", "it is gone")
+    cluster.wait_until(lambda: cluster["n1"].vip()["verdict_cause"] == "node_stopped"
+                       or len(cluster.nodes) > 2, "the holder misses its only standby")
     cluster.start(name)
+
+
+def wait_never_ok(cluster, name, code):
+    """Waits for the problem. No reply before it may be OK."""
+    def has_problem():
+        status = cluster[name].status()
+        assert not status or status["status"] != "ok", status
+        return status and code in status["problem_codes"]
+    cluster.wait_until(has_problem, f"{name} reports {code}")
 
 
 @timing.sensitive()
@@ -80,16 +91,33 @@ def test_a_global_service_without_a_standby_is_a_warning_after_a_reboot(followin
     task = second.node_task("proxy")
     cluster.start().settle("n1")
     reboot(cluster, "n2", task)
+    wait_never_ok(cluster, "n2", "no_standby")
     for name in cluster.nodes:
         wait_status(cluster, name, 1, "VIP web has no standby: role check proxy passes on no other")
-    second.containers.remove(task)  # as after several failed attempts to start another
-    second.emit(None)
     cluster.quiet(1, lambda: cluster["n2"].status()["status"] == "warning")
     task = second.node_task("proxy", health="starting")
     wait_status(cluster, "n2", 1, "a container of proxy is starting")
     task.turn("healthy")
     for name in cluster.nodes:
         wait_status(cluster, name, 0, "OK")
+
+
+@timing.sensitive()
+def test_a_rebooted_node_waits_for_its_task_although_the_vip_has_a_standby(following):
+    """n4 stands for a node that the service's constraints exclude."""
+    cluster, *engines = following(4, **OFTEN)
+    tasks = [engine.node_task("proxy") for engine in engines[:3]]
+    cluster.start().wait_holder("n1")
+    cluster.wait_until(lambda: cluster["n1"].vip()["standbys"] == 2, "both standbys are ready")
+    reboot(cluster, "n3", tasks[2])
+    wait_never_ok(cluster, "n3", "task_awaited")
+    task = engines[2].node_task("proxy", health="starting")
+    wait_status(cluster, "n3", 1, "a container of proxy is starting")
+    task.turn("healthy")
+    wait_status(cluster, "n3", 0, "OK")
+    cluster["n4"].stop_cleanly()
+    cluster.start("n4")
+    wait_status(cluster, "n4", 0, "OK")
 
 
 def assert_ok_without_standby(cluster):
@@ -119,6 +147,19 @@ def test_one_replica_needs_no_standby(following):
     second.node_task("proxy", slot="1").end()
     first.node_task("proxy", slot="1")
     cluster.start().settle("n1")
+    assert_ok_without_standby(cluster)
+
+
+@timing.sensitive()
+def test_a_service_that_is_no_longer_global_needs_no_standby(following):
+    cluster, first, second = following(2, **OFTEN)
+    tasks = first.node_task("proxy"), second.node_task("proxy")
+    cluster.start().settle("n1")
+    reboot(cluster, "n2", tasks[1])
+    first.node_task("proxy", slot="1")
+    tasks[0].end()
+    for name in cluster.nodes:
+        wait_status(cluster, name, 0, "OK")
     assert_ok_without_standby(cluster)
 
 

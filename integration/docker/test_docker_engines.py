@@ -131,7 +131,7 @@ def wait_verdicts(cluster, names, level, cause):
 
 
 def test_only_a_global_service_needs_a_standby(lab, tmp_path):
-    """A paused node starts no task, and knows the service's mode only from an exited one."""
+    """A paused node starts no task, and learns the service's mode from the holder."""
     cluster, swarm = lab
     files = {name: node.file.read_text() for name, node in cluster.nodes.items()}
     shutil.copy("/bin/busybox", tmp_path)
@@ -155,7 +155,9 @@ def test_only_a_global_service_needs_a_standby(lab, tmp_path):
         follow(cluster, swarm, "all")
         wait_verdicts(cluster, cluster.nodes, "warning", "no_role")
         swarm.update("n2", "active")
-        wait_verdicts(cluster, cluster.nodes, "ok", None)
+        wait_verdicts(cluster, ("n1", "n2"), "ok", None)
+        swarm.update("n3", "active")
+        wait_verdicts(cluster, ("n3",), "ok", None)
     finally:
         swarm.leader.docker("service", "rm", "one", "all", check=False)
         for name, node in cluster.nodes.items():

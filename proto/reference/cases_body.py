@@ -128,7 +128,7 @@ def growth():
     yield _pass("elements appended to what is said of a link", ["F6", "F8"],
                 _changed(lambda all_: all_ + [NO_SWARM, [7, MAC, 0, 0, 0, 0, 0, *tail]]))
     yield _pass("elements appended to a VIP", ["F6"],
-                _changed(lambda all_: all_[8][0].extend([0, 0, 0, 0, 0, *tail])))
+                _changed(lambda all_: all_[8][0].extend([0, 0, 0, 0, 0, 0, *tail])))
     yield _pass("a VIP of 64 elements", ["F6"], _changed(lambda all_: all_[8][0].extend([0] * 57)))
     yield _pass("elements appended to a node not heard", ["F6"],
                 _changed(lambda all_: all_[7].append([ID["swarm-3"], 0, 0, *tail])))
@@ -310,13 +310,16 @@ def bad_records():
 
 
 def services():
-    """[SPEC F3] [SPEC F4] The elements about pools."""
+    """[SPEC F3] [SPEC F4] The elements about containers."""
     yield _pass("a service that has the address", ["F4"], _record(vips=[vip(service=2**32 - 1)]))
     yield _pass("a service that waits for the address", ["F4"],
                 _record(vips=[vip(state=0, service=1, waiting_since=2**32 - 1)]))
     yield _pass("a service with a shortfall", ["F4"], _record(vips=[vip(service=1, shortfall=255)]))
     yield _fail("a shortfall of 256", ["F4"],
                 _changed(lambda all_: all_[8][0].extend([0, 0, 1, 0, 256])))
+    yield _pass("a task of a global service", ["F4"],
+                _changed(lambda all_: all_[8][0].extend([0, 0, 0, 0, 0, 1])))
+    yield _fail("global: 2", ["F4"], _changed(lambda all_: all_[8][0].extend([0, 0, 0, 0, 0, 2])))
     yield _pass("a record with an inventory", ["F3"], _record(inventory=2**32 - 1))
     for value in (2**32, None, b"1"):
         yield _fail(f"a service: {_text(value)}", ["F4"],

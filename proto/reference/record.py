@@ -38,7 +38,7 @@ VIP_NUMBERS = (
 )
 # (key, most) of the optional elements, whose default is 0.
 VIP_APPENDED = (("kept", KEPT_MAX), ("assigned", ASSIGNED_MAX), ("service", ID_MAX),
-                ("waiting_since", ID_MAX), ("shortfall", 255))
+                ("waiting_since", ID_MAX), ("shortfall", 255), ("global", 1))
 UNDERSTANDS_MAX = 255
 STATES = ("standby", "claiming", "holding", "releasing", "fault")
 READINESS = ("no", "only if vacant", "yes")

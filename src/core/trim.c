@@ -45,6 +45,8 @@ static void omit_for_any_link(struct core *core)
                                        .unreached_holder = UINT32_MAX,
                                        .other_mac = MAC_MAX};
     for (uint8_t left = draft->vip_count; left > 0 && !fits(core); left--)
+        draft->vips[left - 1].is_global = 0;
+    for (uint8_t left = draft->vip_count; left > 0 && !fits(core); left--)
         draft->vips[left - 1].delay = (struct record_delay){};
     draft->has_pause = fits(core);
     for (uint8_t left = draft->vip_count; left > 0 && !fits(core); left--)

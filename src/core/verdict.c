@@ -15,6 +15,7 @@
 #include "election/election.h"
 #include "election/group.h"
 #include "election/recovery.h"
+#include "health/health.h"
 #include "health/tenancy.h"
 #include "holding/own.h"
 #include "membership/members.h"
@@ -225,12 +226,25 @@ static bool is_failure(const struct core *core, const struct finding *finding)
            finding->cause == CAUSE_UNHEALTHY || finding->cause == CAUSE_NODE_LOST;
 }
 
+/* Only a node with a task knows that its service is global. A rebooted node has none, and so relies
+ * on the holder [SPEC R57]. */
+static bool follows_global_service(const struct core *core, uint8_t vip)
+{
+    EACH_BIT (node, members_receiving_holders(core, vip) | BIT(core->config.self)) {
+        const struct record_vip *entry = members_entry(core, node, vip);
+        if (entry != nullptr && entry->is_global != 0)
+            return true;
+    }
+    return false;
+}
+
 /* Is the lack of a standby by design? Without fail_open, a drained node is not even a last resort.
  * A VIP that follows a role or a container promises no standby, unless all nodes should have it. */
 static bool is_intended(const struct subject *subject, const struct finding *finding,
                         uint64_t excused)
 {
-    const bool may_be_alone = !subject->facts->expects_role;
+    const bool may_be_alone =
+        subject->facts->allows_update || !follows_global_service(subject->core, subject->vip);
     if (subject->facts->needs_no_standby && !is_failure(subject->core, finding))
         return true;
     if (finding->cause == CAUSE_DRAINED) {
@@ -500,6 +514,16 @@ bool verdict_settle(struct verdict_state *state, const struct finding *finding,
 bool verdict_allows_update(const struct verdict_state *state, struct mono now)
 {
     return state->value == VERDICT_SERVED || mono_before(now, state->update_ends);
+}
+
+bool verdict_expects_own_task(const struct core *core, uint8_t vip, bool is_due)
+{
+    const uint8_t self = core->config.self;
+    if ((core->config.vips[vip].candidates & BIT(self)) == 0 ||
+        election_tier(core, vip, self) == TIER_DRAINED ||
+        health_swarm_is(core, vip, AVAILABILITY_PAUSED))
+        return false;
+    return is_due ? follows_global_service(core, vip) : core->draft.vips[vip].is_global != 0;
 }
 
 struct mono verdict_deadline(const struct verdict_state *state, struct mono now)

@@ -176,6 +176,8 @@ static void print_vip(const struct decode_text *text, const struct record_vip *v
                          vip->waiting_since);
     if (vip->shortfall != 0)
         decode_text_line(text, "", "  shortfall %u", (unsigned)vip->shortfall);
+    if (vip->is_global != 0)
+        decode_text_line(text, "", "  has a task of a global service");
 }
 
 static void print_unheard(const struct decode_text *text, const struct record_unheard *unheard)

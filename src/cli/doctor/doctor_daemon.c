@@ -94,7 +94,7 @@ static const struct {
     const char *check;
     const char *codes; /* each surrounded by spaces */
 } topics[] = {
-    {"checks", " check_failed check_no_result check_stale check_flapping "},
+    {"checks", " check_failed check_no_result check_stale check_flapping task_awaited "},
     {"agreement", " config_mismatch checks_differ other_addresses reload_failed "},
     {"members", " join_refused join_unanswered join_missing too_few_nodes swarm_node_missing "
                 "ambiguous_name "},

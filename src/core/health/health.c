@@ -174,6 +174,15 @@ bool health_lacks_role(const struct core *core, uint8_t vip)
     return false;
 }
 
+bool health_follows_global(const struct core *core, uint8_t vip)
+{
+    const uint64_t roles = health_checks(core, vip) & core->config.roles;
+    EACH_BIT (check, roles)
+        if (!core->health[check].is_global)
+            return false;
+    return roles != 0 && !core->config.vips[vip].is_pooled;
+}
+
 uint8_t health_priority(const struct core *core, uint8_t vip, uint64_t failed)
 {
     int priority = core->config.vips[vip].priority;
@@ -275,6 +284,11 @@ enum health_outcome health_result(struct core *core, uint8_t check, bool passed,
     if (former == CHECK_FAILED)
         return HEALTH_RECOVERED;
     return is_steady || core->config.checks[check].weight == 0 ? HEALTH_NONE : HEALTH_UNSTEADY;
+}
+
+void health_set_global(struct core *core, uint8_t check, bool is_global)
+{
+    core->health[check].is_global = is_global;
 }
 
 uint64_t health_clear_failures(struct core *core, uint64_t vips)

@@ -25,6 +25,8 @@ bool health_set_stalled(struct core *core, uint8_t check, bool is_stalled);
 /* Lets exactly these checks count as ok until they pass or fail, and restores the failures of those
  * that it omits. Returns true if this node's health may have changed [SPEC R166]. */
 bool health_set_retried(struct core *core, uint64_t checks);
+/* Notes whether the check's latest result has found a task of a global Swarm service. */
+void health_set_global(struct core *core, uint8_t check, bool is_global);
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 
@@ -47,6 +49,9 @@ bool health_node_is_ok(const struct core *core);
 bool health_vip_is_ok(const struct core *core, uint8_t vip);
 /* Does a role check (such as "is the database primary") bar this node from holding the VIP? */
 bool health_lacks_role(const struct core *core, uint8_t vip);
+/* Does the VIP have role checks, and has each found a task of a global Swarm service? Any other
+ * role, such as a database's primary, is meant to be on one node only [SPEC R57]. */
+bool health_follows_global(const struct core *core, uint8_t vip);
 /* May this node hold the VIP as a last resort while it is unfit? */
 bool health_fails_open(const struct core *core, uint8_t vip);
 /* Returns the priority that results when the checks in the bitmask `failed` fail. */

@@ -10,6 +10,7 @@ struct health {
     bool trusted;         /* added by a reload while this node held a VIP: passes until it fails */
     bool is_stalled;      /* holder_only: the checker is stalled */
     bool ends_with_stall; /* that stall is the only reason for the failure */
+    bool is_global;       /* the last result has found a task of a global Swarm service */
     uint8_t streak;       /* consecutive results that contradict `state` */
     struct mono since;
     struct mono rechecked; /* time of the last ACTION_RECHECK */

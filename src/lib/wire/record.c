@@ -7,7 +7,7 @@
 #define RECORD_ELEMENTS  9
 #define UNHEARD_ELEMENTS (1 + RELAYS_MAX)
 #define VIP_ELEMENTS     7 /* required elements */
-#define VIP_OPTIONAL     5 /* optional: kept, assigned, service, waiting_since, shortfall */
+#define VIP_OPTIONAL     6 /* optional: from kept to global */
 #define SWARM_ELEMENTS   3
 #define LINK_ELEMENTS    3 /* required elements; the others are optional */
 #define LINK_OPTIONAL    4
@@ -161,7 +161,7 @@ static int encode_vip(msgpack_packer *packer, const struct record_vip *vip)
     const uint64_t numbers[VIP_ELEMENTS + VIP_OPTIONAL] = {
         vip->vip,           vip->addresses,   bits,           vip->priority, vip->lease_ms,
         vip->elects,        vip->released_to, vip->preserved, vip->assigned, vip->service,
-        vip->waiting_since, vip->shortfall};
+        vip->waiting_since, vip->shortfall,   vip->is_global};
     const unsigned appended = count_up_to_last_set(numbers + VIP_ELEMENTS, VIP_OPTIONAL);
     return datagram_pack_numbers(packer, numbers, VIP_ELEMENTS + appended);
 }
@@ -288,6 +288,8 @@ static void decode_vip(struct cursor *cursor, struct record_vip *ret)
     ret->waiting_since = elements > VIP_ELEMENTS + 3 ? (uint32_t)cursor_uint(cursor, any_u32) : 0;
     if (elements > VIP_ELEMENTS + 4)
         ret->shortfall = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, UINT8_MAX});
+    if (elements > VIP_ELEMENTS + 5)
+        ret->is_global = (uint8_t)cursor_uint(cursor, (struct cursor_range){0, 1});
     if (ret->state >= VIP_STATE_COUNT || ret->ready >= VIP_READY_COUNT)
         cursor->failed = true;
     if (elements > VIP_ELEMENTS + VIP_OPTIONAL)

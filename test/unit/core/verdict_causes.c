@@ -181,14 +181,20 @@ static void test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intende
     assert_true(verdict_misses_standby(&state));
 }
 
+static void follow_role(struct core *core)
+{
+    core->config.check_count = 1;
+    core->config.checks[0].vips = BIT(0);
+    core->config.roles = BIT(0);
+}
+
 static void test_a_standby_without_the_role_is_missed_only_if_it_should_have_it(void **)
 {
     static const struct {
         const char *cause;
         uint8_t flags;
     } standbys[] = {{"no_role", RECORD_HEALTHY}, {"drained", RECORD_HEALTHY | RECORD_DRAINED}};
-    const struct verdict_facts expects_role = {.expects_role = true};
-    const struct verdict_facts single = {.expects_role = true, .needs_no_standby = true};
+    const struct verdict_facts updating = {.allows_update = true};
 
     for (size_t i = 0; i < sizeof standbys / sizeof standbys[0]; i++) {
         struct core *core = first_of(2);
@@ -196,15 +202,35 @@ static void test_a_standby_without_the_role_is_missed_only_if_it_should_have_it(
         record.vips[0].ready = VIP_READY_NO;
         record.flags = standbys[i].flags;
         hold(core);
-        core->config.check_count = 1;
-        core->config.checks[0].vips = BIT(0);
-        core->config.roles = BIT(0);
+        follow_role(core);
         hear(core, 1, &record);
         assert_true(expect(core, no_facts, "unprotected", standbys[i].cause).is_intended);
-        assert_false(expect(core, expects_role, "unprotected", standbys[i].cause).is_intended);
-        assert_true(expect(core, single, "unprotected", standbys[i].cause).is_intended);
+        step(core, NS_PER_MS,
+             (struct event){.type = EVENT_CHECK, .check = {.passed = true, .is_global = true}});
+        assert_false(expect(core, no_facts, "unprotected", standbys[i].cause).is_intended);
+        assert_true(expect(core, updating, "unprotected", standbys[i].cause).is_intended);
+        assert_true(expect(core, needs_no_standby, "unprotected", standbys[i].cause).is_intended);
         free(core);
     }
+}
+
+static void test_a_node_without_a_task_learns_from_the_holder_that_it_needs_one(void **)
+{
+    struct core *core = first_of(2);
+    struct record holder = record_of(1, 1, VIP_HOLDING);
+    hear(core, 1, &holder);
+    follow_role(core);
+    step(core, NS_PER_MS, (struct event){.type = EVENT_CHECK, .check.is_final = true});
+    for (uint8_t i = 0; i < 3; i++) {
+        const bool is_global = i == 1;
+        holder.seq++;
+        holder.vips[0].is_global = is_global;
+        hear(core, 1, &holder);
+        assert_int_equal(expect(core, no_facts, "unprotected", "no_role").is_intended, !is_global);
+        assert_int_equal(verdict_expects_own_task(core, 0, true), is_global);
+        assert_false(verdict_expects_own_task(core, 0, false));
+    }
+    free(core);
 }
 
 /* Makes the finding the verdict, and returns the time at which it has become that. */
@@ -255,6 +281,7 @@ int main(void)
         cmocka_unit_test(test_an_address_is_unused_at_once_only_at_startup),
         cmocka_unit_test(test_a_standby_is_missed_soon_after_its_absence_ceases_to_be_intended),
         cmocka_unit_test(test_a_standby_without_the_role_is_missed_only_if_it_should_have_it),
+        cmocka_unit_test(test_a_node_without_a_task_learns_from_the_holder_that_it_needs_one),
         cmocka_unit_test(test_only_a_standby_that_was_just_ready_may_be_updating),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);

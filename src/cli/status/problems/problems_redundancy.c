@@ -185,6 +185,18 @@ static bool awaits_verdict(const struct snapshot *facts)
     return false;
 }
 
+/* With three nodes, the VIP has a standby although this node lacks its task. */
+static void find_awaited_task(const struct view *view)
+{
+    EACH_CHECK (check, view->facts) {
+        if (!check->awaits_task)
+            continue;
+        problems_add(view, WARNING("task_awaited"), "%s has had no ready task since it came up: %s",
+                     view->self, snapshot_text_or(check->detail, "its check has no result yet"));
+        problems_remedy(view, "wait until the task is healthy before you reboot another node");
+    }
+}
+
 static void find_missing_in_swarm(const struct view *view)
 {
     struct snapshot_list names = {.is_known = true};
@@ -345,4 +357,6 @@ void problems_find_redundancy(const struct view *view)
                      "node %s has just come up, and has no healthy container yet", view->self);
         problems_remedy(view, "wait a few seconds");
     }
+    if (view->problems->status == STATUS_OK)
+        find_awaited_task(view);
 }

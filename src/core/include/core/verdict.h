@@ -67,7 +67,7 @@ struct verdict_facts {
     bool link_failed;      /* the VIP's interface on this node is unusable */
     bool is_migrating;     /* `vipgossip migrate` is under way, so keepalived may serve the VIP */
     bool needs_no_standby; /* the configuration requires no standby, as with min_nodes = 1 */
-    bool expects_role;     /* the VIP's role checks should pass on the standbys too */
+    bool allows_update;    /* the result of verdict_allows_update() */
     /* When the previous verdict began, or MONO_NEVER if it says that clients are served. */
     struct mono unserved_since;
 };
@@ -110,8 +110,12 @@ bool verdict_settle(struct verdict_state *state, const struct finding *finding,
                     uint64_t interval_ns, struct mono now);
 
 /* Returns true if a standby has the role, or had it so recently that a rolling update may be under
- * way. The caller then leaves `expects_role` unset. */
+ * way. */
 bool verdict_allows_update(const struct verdict_state *state, struct mono now);
+
+/* Returns true if the VIP follows a global Swarm service, and this node is a candidate that has a
+ * task of it, or for which one `is_due`. A drained or paused node gets none. */
+bool verdict_expects_own_task(const struct core *core, uint8_t vip, bool is_due);
 
 /* Returns when to judge again although nothing changes, or MONO_NEVER. */
 struct mono verdict_deadline(const struct verdict_state *state, struct mono now);

@@ -30,7 +30,7 @@ static void report_summary(struct task *task, bool ends_run)
 
     check_state->reported = summary;
     task->lingers = summary.lingers;
-    task->is_global = view->containers.is_global;
+    task->is_global = summary.is_global;
     if (ends_run)
         task_done(task, outcome_of(&summary), "%s%s", summary.detail,
                   view->subscriber.watcher->is_refused ? " (polling: Docker refuses /events)" : "");
@@ -50,7 +50,7 @@ static void on_similar_names(void *arg, const struct fetch_reply *reply)
 }
 
 /* Ends a run. If nothing matches, first looks for a similar name to suggest, since the configured
- * name may just lack the Swarm stack's prefix. That search also finds exited tasks. */
+ * name may just lack the Swarm stack's prefix. */
 static void end_run(struct task *task, const struct containers_summary *summary)
 {
     struct container_check *check_state = task->state;

@@ -287,7 +287,6 @@ bool containers_apply_list(struct containers *containers, const struct container
 
         if (!belongs_to_table(containers, item))
             continue;
-        containers->is_global = is_global_task(item);
         struct container *container = find_container(containers, docker_string(item, "Id"));
 
         if (container == nullptr) {
@@ -342,9 +341,7 @@ void containers_find_similar(struct containers *containers, const char *json, si
         const json_t *item = json_array_get(list, i);
         const char *service = docker_string(json_object_get(item, "Labels"), LABEL_SWARM_SERVICE);
 
-        /* After a boot, only an exited task may show that the service is global. */
         if (strcmp(service, containers->name) == 0) {
-            containers->is_global = is_global_task(item);
             containers->similar[0] = '\0';
             break;
         }
@@ -695,6 +692,7 @@ struct containers_summary containers_judge(const struct containers *containers, 
         if (is_signalled(each) && each->facts[CONTAINER_ENTRY] != nullptr)
             stopping = each;
         best = state < best ? state : best;
+        ret.is_global |= is_global_task(each->facts[CONTAINER_ENTRY]);
         ret.count += each->facts[CONTAINER_ENTRY] != nullptr ? 1 : 0;
         /* A list that lags for one container must not hold back the news of the others. */
         if (container_due_facts(each) != 0 && (each->lags_until_ns == 0 || each->backoff_ns == 0))

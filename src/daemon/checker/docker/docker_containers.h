@@ -102,9 +102,6 @@ struct containers {
     struct endings endings;       /* only for pools */
     bool is_listed;               /* at least one listing has ended */
     char similar[IPC_DETAIL_MAX]; /* a local service whose name contains `name` */
-    /* The last container seen was a task of a global Swarm service. This outlasts the container,
-     * which a swarm removes after a few failed attempts to start its successor. */
-    bool is_global;
 };
 
 struct containers_reply {
@@ -136,7 +133,7 @@ void containers_end_listing(struct containers *containers, uint64_t sent_ns);
 void containers_free(struct containers *containers);
 
 /* Searches a reply for a service whose name contains the configured one. An exited task of the
- * configured service shows instead that the name is right, and whether the service is global. */
+ * configured service shows instead that the name is right. */
 void containers_find_similar(struct containers *containers, const char *json, size_t length);
 
 /* Applies an event. Returns true if it concerns a container, whose entry is then due. */
@@ -175,6 +172,7 @@ enum container_state container_state(const struct container *container);
 struct containers_summary {
     bool serves;
     bool is_pending;  /* lookups are still due, and may change the summary */
+    bool is_global;   /* a container is a task of a global Swarm service */
     bool lingers;     /* `detail` names a container that is past container_lingers_at() */
     unsigned count;   /* of the service's containers */
     uint64_t wait_ns; /* time until a new container counts as ready; 0 if there is none */

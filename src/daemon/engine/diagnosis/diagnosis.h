@@ -53,6 +53,9 @@ struct diagnosis {
 void verdicts_reset(struct engine *engine, uint32_t vips);
 /* Updates one verdict. `service` is the one that wants a pool address, or "". */
 void verdicts_judge(struct engine *engine, uint8_t vip, const char *service);
+/* Returns true if the check follows a global Swarm service, whose task on this node is expected but
+ * has not been ready since the daemon started. */
+bool verdicts_await_task(const struct engine *engine, uint8_t index);
 
 /* --- moves.c --- */
 

@@ -6,6 +6,10 @@
 
 #include "engine/convert.h"
 
+/* A worker cannot ask whether it is still meant to run a task. If its previous run had one, it
+ * waits this long for the next to appear. */
+constexpr uint64_t TASK_DUE_NS = 2 * NS_PER_M;
+
 /* Does the configuration ask for a standby? */
 static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
 {
@@ -13,24 +17,6 @@ static bool wants_standby(const struct conf *conf, const struct conf_vip *vip)
     const bool has_several = (conf->is_open && !vip->is_restricted) || (named & (named - 1)) != 0;
 
     return conf->min_nodes > 1 && has_several;
-}
-
-/* Returns true if the VIP has role checks, and each follows a global Swarm service. Any other role,
- * such as a database's primary, is meant to be on one node only. */
-static bool follows_global_service(const struct engine *engine, uint8_t vip)
-{
-    bool ret = false;
-
-    EACH_BIT (index, conf_checks(&engine->conf)) {
-        const struct conf_check *check = &engine->conf.checks[index];
-
-        if (!check->role || !cause_check_applies(&engine->conf, check, vip))
-            continue;
-        if (!engine->inputs.checks[index].is_global)
-            return false;
-        ret = true;
-    }
-    return ret;
 }
 
 static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vip)
@@ -42,8 +28,7 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
                           service->vip == engine->core_config.vips[vip].id,
         .link_failed = !engine_has_link(engine, vip),
         .needs_no_standby = !wants_standby(&engine->conf, &engine->conf.vips[vip]),
-        .expects_role = engine->conf.vips[vip].pool == 0 && follows_global_service(engine, vip) &&
-                        !verdict_allows_update(previous, engine->now),
+        .allows_update = verdict_allows_update(previous, engine->now),
         .unserved_since = verdict_serves(previous->value) ? MONO_NEVER : previous->since,
     };
 
@@ -134,6 +119,23 @@ void verdicts_judge(struct engine *engine, uint8_t vip, const char *service)
         describe(engine, vip, &finding, service);
     if (state->value == VERDICT_UNUSED)
         engine->diagnosis.moves[vip].was_held = false;
+}
+
+bool verdicts_await_task(const struct engine *engine, uint8_t index)
+{
+    const struct conf_check *check = &engine->conf.checks[index];
+    const struct check_status *note = &engine->inputs.checks[index];
+    /* A reload may have put another check in the slot. */
+    const bool is_due = (engine->history.runs.passed_checks >> index & 1) != 0 &&
+                        note->since == 0 &&
+                        mono_elapsed(engine->now, engine->started) < TASK_DUE_NS;
+
+    if (!engine->running || !check->role || note->has_passed)
+        return false;
+    EACH_BIT (vip, conf_check_vips(&engine->conf, check))
+        if (verdict_expects_own_task(engine->core, vip, is_due))
+            return true;
+    return false;
 }
 
 void verdicts_reset(struct engine *engine, uint32_t vips)

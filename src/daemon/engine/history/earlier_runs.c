@@ -63,8 +63,19 @@ static void read_daemon(struct earlier_runs *runs, struct cursor event)
     char text[FIELD_MAX];
 
     runs->was_running = strcmp(find_field(event, "to", text), "stopped") != 0;
+    if (strcmp(text, "started") == 0)
+        runs->passed_checks = 0;
     for (unsigned vip = 0; vip < VIPS_MAX && strcmp(text, "started") == 0; vip++)
         runs->held[vip] = runs->held[vip] == UINT32_MAX ? runs->count : runs->held[vip];
+}
+
+static void read_check(struct earlier_runs *runs, struct cursor event)
+{
+    char text[FIELD_MAX];
+    const int check = conf_check_index(runs->conf, find_field(event, "check", text));
+
+    if (check >= 0 && strcmp(find_field(event, "to", text), "ok") == 0)
+        runs->passed_checks |= UINT32_C(1) << check;
 }
 
 void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t length)
@@ -82,6 +93,8 @@ void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t leng
         read_verdict(runs, cursor, vip);
     else if (strcmp(text, "daemon") == 0)
         read_daemon(runs, cursor);
+    else if (strcmp(text, "check") == 0)
+        read_check(runs, cursor);
 }
 
 bool earlier_runs_has_crash(struct earlier_runs *runs)

@@ -22,7 +22,8 @@ static void on_result(struct engine *engine, const struct ipc_result *result)
 {
     struct event event = {.type = EVENT_CHECK,
                           .check = {.passed = result->outcome == IPC_OUTCOME_OK,
-                                    .is_final = result->outcome == IPC_OUTCOME_GONE}};
+                                    .is_final = result->outcome == IPC_OUTCOME_GONE,
+                                    .is_global = result->is_global != 0}};
 
     if (!find_check(engine, result->check, result->generation, &event.check.check))
         return;
@@ -32,7 +33,7 @@ static void on_result(struct engine *engine, const struct ipc_result *result)
     struct check_status *note = &engine->inputs.checks[event.check.check];
     note->is_starting = result->outcome == IPC_OUTCOME_STARTING;
     note->heard = true;
-    note->is_global = result->is_global != 0;
+    note->has_passed |= event.check.passed;
     note->lingers = result->lingers != 0;
     note->is_error = result->outcome == IPC_OUTCOME_ERROR;
     note->heard_at = clock_now();

@@ -36,7 +36,7 @@ struct checker_link {
 struct check_status {
     uint32_t since; /* the configuration generation in which the check last changed */
     bool heard;
-    bool is_global;       /* it follows a global Swarm service */
+    bool has_passed;      /* at some time since the start */
     bool lingers;         /* see struct ipc_result */
     bool is_error;        /* the last result was IPC_OUTCOME_ERROR */
     bool is_starting;     /* the last result was IPC_OUTCOME_STARTING */

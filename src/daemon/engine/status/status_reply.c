@@ -106,6 +106,7 @@ static void pack_check(const struct engine *engine, uint8_t index, struct pack *
     pack_key_bool(pack, STATUS_KEY(check, role), check->role);
     pack_key_bool(pack, STATUS_KEY(check, holder_only), check->holder_only);
     pack_key_bool(pack, STATUS_KEY(check, decides), view.decides);
+    pack_key_bool(pack, STATUS_KEY(check, awaits_task), verdicts_await_task(engine, index));
     pack_key_bool(pack, STATUS_KEY(check, on_holder), failures_affect_holder(engine, index));
     pack_key_bool(pack, STATUS_KEY(check, flapping),
                   flapping_lasts(&engine->diagnosis.failures.checks[index], engine->now));

@@ -125,6 +125,7 @@ static void read_vip(const json_t *json, struct record_vip *ret)
         .service = (uint32_t)json_integer_value(json_object_get(json, "service")),
         .waiting_since = (uint32_t)json_integer_value(json_object_get(json, "waiting_since")),
         .shortfall = (uint16_t)json_integer_value(json_object_get(json, "shortfall")),
+        .is_global = (uint8_t)json_integer_value(json_object_get(json, "global")),
         .take = (uint32_t)json_integer_value(json_object_get(json, "take")),
         .contact = read_contact(json_object_get(json, "contact")),
         .delay = read_delay(json_object_get(json, "delay")),
@@ -283,6 +284,8 @@ static json_t *write_vip(const struct record_vip *vip)
         (void)json_object_set_new(ret, "service", json_integer(vip->service));
     if (vip->shortfall != 0)
         (void)json_object_set_new(ret, "shortfall", json_integer(vip->shortfall));
+    if (vip->is_global != 0)
+        (void)json_object_set_new(ret, "global", json_integer(vip->is_global));
     if (vip->waiting_since != 0)
         (void)json_object_set_new(ret, "waiting_since", json_integer(vip->waiting_since));
     if (vip->take != 0)

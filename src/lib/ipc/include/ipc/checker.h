@@ -52,7 +52,7 @@ enum ipc_outcome : uint32_t {
  * change its index while the message is in flight. */
 struct ipc_result {
     uint16_t type;     /* IPC_CHECKER_RESULT */
-    uint8_t is_global; /* not 0: the check follows a global Swarm service */
+    uint8_t is_global; /* not 0: the check has found a task of a global Swarm service */
     uint8_t lingers;   /* not 0: `detail` names a container that lingers; see IPC_LINGER_S */
     char check[CONF_NAME_MAX + 1];
     enum ipc_outcome outcome;

@@ -114,7 +114,7 @@ extern const char *const ipc_mistake_kinds[IPC_MISTAKE_KIND_COUNT];
     X(FLAG, flapping) X(NUMBER, flapping_ends_ms) \
     X(NUMBER, since_ms) X(NUMBER, heard_ms) X(NUMBER, streak) X(TRUTH, decides) X(FLAG, on_holder) \
     X(NUMBER, interval_ms) X(NUMBER, timeout_ms) X(SIGNED, weight) X(FLAG, role) X(LIST, vips) \
-    X(FLAG, holder_only) X(TRUTH, running) X(FLAG, starting) X(FLAG, lingers)
+    X(FLAG, holder_only) X(TRUTH, running) X(FLAG, starting) X(FLAG, lingers) X(FLAG, awaits_task)
 
 #define STATUS_refusal(X) \
     X(ENUM, why, snapshot_refusal_reason) X(NAME, name) X(LIST, addresses) X(NUMBER, priority) \

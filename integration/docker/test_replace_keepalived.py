@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
-"""DOCKER.md's "Replace a keepalived container", pasted as printed on two hosts with real Docker
-engines, while keepalived serves a client that keeps its ARP entries as a router does. Run by
-`scripts/test --long container`."""
+"""DOCKER.md's steps to replace keepalived, in a container or on a swarm, pasted as printed on two
+hosts with real Docker engines, while keepalived serves a client that keeps its ARP entries as a
+router does. Run by `scripts/test --long container`."""
 import contextlib
 import json
 import re
@@ -20,6 +20,8 @@ PAGE = "docs/DOCKER.md"
 SERVICE = "web_proxy"
 PRIORITIES = {"node-1": 200, "node-2": 100}
 SWITCH_SECONDS = 1
+SWARM_HEADING = "## Replace keepalived on a swarm"
+SWARM_COMMANDS_MAX = 11
 WAYS = ("variables", "file")
 # Both ways tolerate a pause as long as keepalived does.
 FAILOVER_SECONDS = 4
@@ -175,19 +177,23 @@ class Site:
         spans = self.addresses.intervals(VIP).get(self.backup.host.name, [])
         assert not [span for span in spans if span[1] > since_ns], "the backup has had the VIP"
 
-    def create_service(self):
-        """Makes a swarm of the hosts, with a proxy and keepalived. node-1 is a manager."""
+    def make_swarm(self):
+        """Makes a swarm of the hosts, with a proxy. The loaded image stands for a built one."""
         for host in self.hosts.all:
             self.hosts.join(host)
+            host.sh("docker tag vipgossip localhost:0/vipgossip:VERSION")
         self.master.sh(docker_hosts.PROXY.format(SERVICE))
+        self.master.sh("mkdir -p scripts/container; cat >scripts/container/stack.yml",
+                       artifacts.stack().read_bytes())
+
+    def create_service(self):
+        self.make_swarm()
         self.master.sh(CREATE_OLD)
-        self.master.sh("cat >stack.yml", artifacts.stack().read_bytes())
         self.wait_served(self.master)
         wait(lambda: not self.backup.holds(), "keepalived has one master")
 
     def deploy_stack(self):
-        setup = quick_start.blocks("Quick start on a Docker Swarm")[0]
-        self.hosts.all[0].sh(setup.replace(quick_start.VIP, VIP))
+        self.paste(self.hosts.all[0], "head -c 32")
 
     def serve(self, start_keepalived):
         for host in self.hosts.all:
@@ -376,6 +382,45 @@ def test_compose_replaces_the_image_in_place(site):
 
     site.serve(lambda host: deploy(host, OLD_IMAGE))
     site.assert_harmless(switch)
+
+
+def test_a_first_start_without_the_hosts_network_does_no_lasting_harm(site):
+    site.serve(lambda host: None if host is site.backup else host.sh(RUN_OLD))
+    line = pages.block(PAGE, "docker run -d --name vipgossip --restart=always --net=host --cap-add")
+    site.backup.sh(f"export VIPGOSSIP_KEY={site.key}\n" + line.replace("--net=host", ""))
+    wait(lambda: re.search(r"src=172\S+ dst=\S+ sport=7112", site.backup.sh(
+        "cat /proc/net/nf_conntrack")), "the container's heartbeats are translated")
+    site.start_vipgossip(site.master, "variables")
+    site.backup.sh("docker rm -f vipgossip")
+    site.start_vipgossip(site.backup, "variables")
+    site.wait_ready()
+
+
+def test_a_swarm_of_two_needs_few_commands():
+    section = (paths.ROOT / PAGE).read_text().partition(SWARM_HEADING)[2].partition("\n## ")[0]
+    build, deploy, check, stop, _ = (len(quick_start.COMMAND.findall(block))
+                                     for block in re.findall(r"```\n(.*?)```", section, re.S))
+    prune = 1
+    assert 2 * (build + prune + check + stop) + deploy <= SWARM_COMMANDS_MAX
+
+
+def test_the_stack_replaces_the_containers_of_a_swarm_and_keeps_their_priorities(site):
+    site.make_swarm()
+    for host in site.hosts.all:
+        host.sh(RUN_OLD)
+        site.wait_served(site.master)
+
+    def switch():
+        site.deploy_stack()
+        site.wait_ready(TASK)
+        for host in site.backup, site.master:
+            site.paste(host, "docker container update")
+        site.wait_ok(TASK)
+
+    site.assert_stays(switch)
+    shown = site.paste(site.master, "docker exec $(")
+    assert dict(re.findall(r"^(node-\d) .* 192\S+ +(\d+) ", shown, re.M)) == {
+        name: str(priority) for name, priority in PRIORITIES.items()}
 
 
 def test_the_stack_replaces_a_swarm_service_and_goes_back(site):

@@ -14,6 +14,8 @@ x-options: &options
   VIPGOSSIP_SPREAD:
   # Preferred nodes, such as swarm-1=200,swarm-2=150.
   VIPGOSSIP_PRIORITIES:
+  # With "no", in quotes, the VIP does not return to a preferred node that has failed.
+  VIPGOSSIP_PREEMPT:
   # With a duration such as 10m, open connections finish on their node whenever an address moves.
   # That suits a proxy. Leave it unset if any service is a message broker or a database.
   VIPGOSSIP_KEEP_CONNECTIONS:

@@ -6,6 +6,7 @@
  * message.
  */
 #include "docker/docker.h"
+#include "docker/docker_summary.h"
 #include "input.h"
 #include "pools/outages.h"
 #include "pools/tenants.h"

@@ -36,6 +36,7 @@
  *   docker_view        keeps a table of containers up to date
  *   docker_watch       shares the events and pings of a Docker socket
  *   docker_networks    a container's addresses and published ports
+ *   docker_summary     whether the containers of a check serve
  *   docker_containers  the table of containers; no I/O
  *   docker_state       a container's state and health
  *   docker_swarm       the swarm's nodes and tasks

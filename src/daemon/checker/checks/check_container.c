@@ -5,6 +5,7 @@
  * normally takes just a ping. Changes between two runs are reported at once.
  */
 #include "checks/task.h"
+#include "docker/docker_summary.h"
 #include "docker/docker_view.h"
 
 #include <inttypes.h>

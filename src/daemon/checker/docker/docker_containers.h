@@ -168,15 +168,3 @@ uint64_t container_lingers_at(const struct container *container);
 
 /* Returns the state, including the health from the details. */
 enum container_state container_state(const struct container *container);
-
-struct containers_summary {
-    bool serves;
-    bool is_pending;  /* lookups are still due, and may change the summary */
-    bool is_global;   /* a container is a task of a global Swarm service */
-    bool lingers;     /* `detail` names a container that is past container_lingers_at() */
-    unsigned count;   /* of the service's containers */
-    uint64_t wait_ns; /* time until a new container counts as ready; 0 if there is none */
-    char detail[2 * IPC_DETAIL_MAX];
-};
-/* Judges the table of a container check. */
-struct containers_summary containers_judge(const struct containers *containers, uint64_t now_ns);

@@ -76,8 +76,11 @@ enum conf_stay conf_vip_stay(const struct conf *conf, unsigned vip)
     return stay == CONF_STAY_PEER && conf_may_promote(conf) ? CONF_STAY_NO : stay;
 }
 
+/* In place of a container with nopreempt, `spread` can only be meant for the pool. */
 bool conf_vip_moves_among_equals(const struct conf *conf, unsigned vip)
 {
+    if (conf->had_nopreempt && find_stay(conf, vip) != CONF_STAY_NO)
+        return false;
     return conf->spread || find_traits(conf, vip).says_equal;
 }
 

@@ -150,6 +150,15 @@ static void test_a_node_of_equal_priority_takes_nothing(void **)
     assert_int_not_equal(vips_on(cluster, A), 0);
 }
 
+static void test_spread_does_not_move_a_vip_that_spares_equals(void **)
+{
+    config.spread = true;
+    config.vip_count = VIPS;
+    config.priority[A] = config.priority[B];
+    start_preferred_last();
+    assert_int_equal(vips_on(cluster, A), 0);
+}
+
 static void test_a_weight_moves_the_vip_both_ways(void **)
 {
     start_preferred_last();
@@ -222,6 +231,7 @@ int main(void)
         TEST(test_a_node_without_a_script_heeds_a_peer_that_has_one),
         TEST(test_a_plain_vip_returns),
         TEST(test_a_node_of_equal_priority_takes_nothing),
+        TEST(test_spread_does_not_move_a_vip_that_spares_equals),
         TEST(test_a_weight_moves_the_vip_both_ways),
         TEST(test_a_failure_on_both_nodes_moves_nothing_in_any_order),
         TEST(test_a_take_ends_when_the_vip_is_lost),

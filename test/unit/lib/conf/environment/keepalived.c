@@ -281,6 +281,16 @@ static void test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt(v
     }
 }
 
+static void test_spread_takes_no_vip_back_that_keepalived_would_have_left(void **)
+{
+    read_good_environment((const char *const[]){
+        "KEEPALIVED_UNICAST_PEERS=10.0.0.1 10.0.0.2", "VIPGOSSIP_KEY=" KEY,
+        "KEEPALIVED_VIRTUAL_IPS=10.0.0.9", "KEEPALIVED_NOTIFY=/bin/echo",
+        "VIPGOSSIP_POOL=10.0.0.100-10.0.0.101", "VIPGOSSIP_SPREAD=yes", nullptr});
+    for (unsigned vip = 0; vip < conf.vip_count; vip++)
+        assert_int_equal(conf_vip_moves_among_equals(&conf, vip), conf.vips[vip].pool != 0);
+}
+
 /* Otherwise nodes would report different configurations during an upgrade. */
 static void test_a_script_changes_no_setting_that_must_match_on_all_nodes(void **)
 {
@@ -467,6 +477,7 @@ int main(void)
         cmocka_unit_test(test_the_state_breaks_the_tie_in_our_own_list_of_peers),
         cmocka_unit_test(test_a_script_is_found_in_each_usual_form),
         cmocka_unit_test(test_a_script_that_runs_keeps_the_old_images_timing_unless_overridden),
+        cmocka_unit_test(test_spread_takes_no_vip_back_that_keepalived_would_have_left),
         cmocka_unit_test(test_a_node_without_a_script_heeds_a_peers_unless_it_is_to_preempt),
         cmocka_unit_test(test_a_script_changes_no_setting_that_must_match_on_all_nodes),
         cmocka_unit_test(test_the_addresses_of_a_pool_get_the_script_only_without_a_vip),

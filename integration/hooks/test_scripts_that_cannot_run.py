@@ -259,6 +259,15 @@ def test_the_daemon_can_read_its_private_configuration_after_the_fix(host):
     assert host.sh(f"stat -c %U:%G:%a {CONF}") == "root:vipgossip:640\n"
 
 
+def test_a_copy_avoids_a_configuration_directory_that_is_closed_to_its_user(host):
+    host.sh("chgrp vipgossip /etc/vipgossip; chmod 750 /etc/vipgossip; chmod 700 /srv")
+    host.configure(notify(["/srv/s"], "pi"))
+    host.enable_socket()
+    host.sh(re.search(r"Fix: Run '(.*?)'", host.refusal()).group(1))
+    assert host.refusal() is None
+    assert host.sh("stat -c %a /etc/vipgossip") == "750\n"
+
+
 def test_a_copy_is_as_private_as_its_script_and_replaces_no_other(host):
     host.sh(f"chmod 700 /home/pi; install -D /srv/s /home/pi/bin/s; cp /srv/s '{ODD}'")
     host.configure("".join(notify(["/bin/sh", path], "root")

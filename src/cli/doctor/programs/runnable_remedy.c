@@ -17,8 +17,6 @@
 #include <unistd.h>
 
 #define OWN_DIRECTORY "/etc/vipgossip"
-/* Not in PATH, where a copy could hide or overwrite another program. */
-#define COPIES OWN_DIRECTORY "/scripts"
 
 /* Bytes that need no quoting in a shell. */
 #define PLAIN_BYTES "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/._-+@:="
@@ -113,13 +111,24 @@ static struct runners find_runners(const struct doctor *doctor, const struct run
 
 /* --- copying a program --- */
 
-/* Turns /home/pi/role.sh into COPIES/home-pi/role.sh, so that the copy keeps its name and does not
- * replace that of a script from elsewhere. */
+/* Returns the directory for copies. It is not in PATH, where a copy could hide or overwrite another
+ * program, and not in a directory that the operator has closed to the script's user. */
+static const char *choose_copies(void)
+{
+    struct stat status;
+    const bool is_closed = stat(OWN_DIRECTORY, &status) == 0 && (status.st_mode & S_IXOTH) == 0;
+
+    return is_closed ? OWN_DIRECTORY "-scripts" : OWN_DIRECTORY "/scripts";
+}
+
+/* Turns /home/pi/role.sh into home-pi/role.sh in that directory, so that the copy keeps its name
+ * and does not replace that of a script from elsewhere. */
 static struct word name_copy(const char *path)
 {
-    struct word ret = {COPIES "/"};
+    struct word ret = {""};
     const char *last = strrchr(path, '/');
 
+    (void)buffer_append(ret.text, sizeof(ret.text), "%s/", choose_copies());
     for (const char *at = path + 1; *at != '\0'; at++)
         (void)buffer_append(ret.text, sizeof(ret.text), "%c", *at == '/' && at != last ? '-' : *at);
     return ret;
@@ -174,8 +183,8 @@ static struct word advise_copy(const struct doctor *doctor, const struct runnabl
     struct word ret = {""};
 
     if (runners.are_several && !is_public(path)) {
-        (void)buffer_append(ret.text, sizeof(ret.text),
-                            "give each user that runs %s a copy in " COPIES, path);
+        (void)buffer_append(ret.text, sizeof(ret.text), "give each user that runs %s a copy in %s",
+                            path, choose_copies());
         if (edit != nullptr)
             (void)buffer_append(ret.text, sizeof(ret.text), ", run '%s FILE' on each", edit);
         (void)buffer_append(ret.text, sizeof(ret.text), ", and configure those copies");

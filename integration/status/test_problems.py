@@ -503,6 +503,24 @@ def test_holder_that_stood_still_for_a_moment_is_named_as_the_reason_of_the_move
                          f"all is well on {name}", 5)
 
 
+@pytest.mark.parametrize("count", [2, 3])
+@pytest.mark.two_holders("the holder's ARP entries expire")
+@timing.sensitive()
+def test_the_remedy_for_a_holder_that_receives_nothing_serves_the_clients(make_cluster, count):
+    cluster = make_cluster(count)
+    cluster.start()
+    cluster.settle("n1")
+    cluster.net.rules.append('oifname "n1" drop')
+    cluster.net.apply()
+    for reader in ["n2", "n1"][:count - 1]:  # the holder of a pair sees only a dead peer
+        cluster.wait_until(lambda reader=reader: re.search(
+            "stop vipgossipd'? on n1", " ".join(cluster[reader].status()["problem_remedies"])),
+            f"{reader} advises stopping n1", 60)
+    cluster["n1"].stop_cleanly()
+    cluster.wait_holder("n2")
+    cluster.net.hosts["client"].ns.run("ping", "-c", "1", "-w", "5", VIP)
+
+
 @timing.sensitive()
 def test_third_node_tells_of_two_that_do_not_hear_each_other(three):
     three.net.cut("n1", "n2")

@@ -205,6 +205,17 @@ struct advice_text advice_start(const struct snapshot *facts, const char *node)
                           "start vipgossipd", "start the vipgossip container");
 }
 
+/* A host that receives nothing cannot be logged into over the network. */
+struct advice_text advice_stop_deaf(const struct snapshot *facts, const char *node)
+{
+    const struct advice_text stop =
+        advise_on_node(facts, node,
+                       "run " COMMAND("systemctl stop vipgossipd"),
+                       "stop vipgossipd", "stop the vipgossip container");
+
+    return advice_format("%s from its console, or disconnect that host", stop.text);
+}
+
 struct advice_text advice_disable(const struct snapshot *facts, const char *node)
 {
     return advise_on_node(facts, node,

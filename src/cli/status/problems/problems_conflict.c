@@ -37,8 +37,9 @@ static void report_unreachable_node(const struct view *view, const struct snapsh
 {
     const char *mac = vip->conflict.mac;
     const struct snapshot_node *other = snapshot_node(view->facts, node);
+    const bool is_split = vip->holder != nullptr && strcmp(vip->holder, node) != 0;
 
-    if (vip->holder != nullptr && strcmp(vip->holder, node) != 0)
+    if (is_split)
         problems_add(view, CRITICAL("split_brain"), "VIP %s is held by both %s and %s (%s)",
                      vip->name, vip->holder, node, mac);
     else
@@ -56,6 +57,10 @@ static void report_unreachable_node(const struct view *view, const struct snapsh
                         "%s: a firewall may drop its heartbeats, or its "
                         "daemon may have left the address behind",
                         advice_run(view->facts, RUN_DOCTOR, node).text);
+        if (is_split)
+            problems_remedy(view, "%s. If %s receives nothing, %s",
+                            problems_marked(view->problems->newest, "remedy"), node,
+                            advice_stop_deaf(view->facts, node).text);
     }
 }
 

@@ -117,6 +117,35 @@ void problems_advise_outage(const struct view *view, const struct snapshot_vip *
         problems_remedy(view, "%s", repair.text);
 }
 
+/* The standbys hear such a holder, and it hears no claim, so not even a drain moves the VIP. In
+ * mode quorum its lease expires. */
+bool problems_is_holder_deaf(const struct view *view, const struct snapshot_vip *vip)
+{
+    const struct snapshot_node *holder = snapshot_node(view->facts, vip->holder);
+
+    if (vip->holder == nullptr || snapshot_equals(vip->mode, "quorum"))
+        return false;
+    if (holder->self)
+        return view->facts->isolated;
+    EACH_NODE (node, view->facts)
+        if (node != holder && (node->self || peer_is_live(node)) &&
+            !snapshot_has(&holder->unheard, node->name))
+            return false;
+    return true;
+}
+
+void problems_advise_deaf_self(const struct view *view)
+{
+    EACH_VIP (vip, view->facts) {
+        if (!snapshot_equals(vip->holder, view->self) || !problems_is_holder_deaf(view, vip))
+            continue;
+        problems_remedy(view, "%s. If clients cannot reach VIP %s although a standby is up, %s",
+                        problems_marked(view->problems->newest, "remedy"), vip->name,
+                        advice_stop_deaf(view->facts, view->self).text);
+        return;
+    }
+}
+
 void problems_find_unexplained(const struct view *view, const struct snapshot_vip *vip)
 {
     if (problems_has_cause(vip, "unconfirmed") &&

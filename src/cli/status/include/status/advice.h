@@ -70,6 +70,8 @@ struct advice_text advice_migrate(const struct snapshot *facts);
 /* Returns "run 'systemctl restart vipgossipd' on NODE", or its equivalent without that unit. */
 struct advice_text advice_restart(const struct snapshot *facts, const char *node);
 struct advice_text advice_start(const struct snapshot *facts, const char *node);
+/* Advises how to get the VIPs off a node that sends but receives nothing. */
+struct advice_text advice_stop_deaf(const struct snapshot *facts, const char *node);
 /* Advises stopping the daemon so that it stays stopped after a reboot. */
 struct advice_text advice_disable(const struct snapshot *facts, const char *node);
 struct advice_text advice_log(const struct snapshot *facts, const char *node);

@@ -125,6 +125,25 @@ static void test_undrain_is_advised_only_if_it_ends_the_outage(void **)
         .codes = "holder_unhealthy! node_unhealthy ", .first = "REASON: repair");
 }
 
+static void test_a_holder_that_receives_nothing_is_to_be_stopped(void **)
+{
+    static const char deaf[] = ALIVE ",'path':'direct','hears_me':false,'unheard':['a']";
+    static const char stop[] = "run 'systemctl stop vipgossipd' on b from its console";
+
+    ROW(.vip = "'holder':'b','verdict':'served'", .b = deaf, .codes = "path_one_way ",
+        .first = "to find the cause\n");
+    ROW(.vip = "'holder':'b','mode':'quorum','unverified_by':['a']," VERDICT("down", "unreachable"),
+        .b = deaf, .codes = "vip_unreachable! path_one_way ", .first = "port security");
+    ROW(.vip = "'holder':'b','unverified_by':['a']," VERDICT("down", "unreachable"), .b = deaf,
+        .codes = "vip_unreachable! path_one_way ", .first = stop);
+    ROW(.vip = "'holder':'b','unverified_by':['a']," VERDICT("down", "unreachable"),
+        .codes = "vip_unreachable! ", .first = "port security");
+    ROW(.vip = HELD "'conflict':{'mac':'MAC','node':'b'}," VERDICT("down", "split_brain"),
+        .b = DEAD, .codes = "split_brain! node_dead ", .first = stop);
+    ROW(.vip = HELD VERDICT("unknown", "isolated"), .b = DEAD, .codes = "node_dead ",
+        .is_isolated = true, .first = "run 'systemctl stop vipgossipd' on a");
+}
+
 static void test_a_node_that_hears_nobody_blames_nobody(void **)
 {
     ROW(.vip = VERDICT("unknown", "isolated"), .b = DEAD, .codes = "vip_unknown! node_dead ");
@@ -230,6 +249,7 @@ int main(void)
         cmocka_unit_test(test_status_is_never_better_than_the_verdict),
         cmocka_unit_test(test_a_move_or_a_start_is_no_outage),
         cmocka_unit_test(test_undrain_is_advised_only_if_it_ends_the_outage),
+        cmocka_unit_test(test_a_holder_that_receives_nothing_is_to_be_stopped),
         cmocka_unit_test(test_a_node_that_hears_nobody_blames_nobody),
         cmocka_unit_test(test_a_link_that_no_peer_can_test_is_no_outage),
         cmocka_unit_test(test_failed_probes_alone_blame_neither_side),

@@ -6,6 +6,7 @@
 #include "doctor.h"
 
 #include "common/array.h"
+#include "import/daemons.h"
 
 #include <stdio.h>
 #include <string.h>

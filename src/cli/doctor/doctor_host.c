@@ -5,6 +5,7 @@
 #include "common/array.h"
 #include "common/number.h"
 #include "host/installed.h"
+#include "import/daemons.h"
 #include "text/buffer.h"
 #include "text/textfile.h"
 
@@ -299,9 +300,8 @@ bool doctor_has_unit(const struct doctor *doctor, const char *name)
 
 const char *doctor_keepalived_unit(const struct doctor *doctor)
 {
-    return doctor_has_systemd(doctor)
-               ? unit_choose_keepalived(doctor_locate(doctor, SYSTEMCTL).text)
-               : UNIT_KEEPALIVED;
+    return doctor_has_systemd(doctor) ? daemons_choose_unit(doctor_locate(doctor, SYSTEMCTL).text)
+                                      : UNIT_KEEPALIVED;
 }
 
 const char *doctor_plural(unsigned count)

@@ -8,6 +8,7 @@
 #include "common/number.h"
 #include "host/proc.h"
 #include "host/vrrp_daemon.h"
+#include "import/daemons.h"
 #include "servers/running.h"
 
 #include <dirent.h>
@@ -68,6 +69,13 @@ static struct search find_named(const struct doctor *doctor, const char *const *
     struct search search = {};
 
     running_each_process(doctor->root, names, note_lowest, &search);
+    for (const char *const *name = names; *name != nullptr; name++) {
+        /* keepalived also runs under other names. */
+        const long pid = strcmp(*name, DAEMONS_PROGRAM) == 0 ? daemons_find_any(doctor->root) : 0;
+
+        if (pid != 0)
+            note_lowest(&search, pid, *name);
+    }
     return search;
 }
 

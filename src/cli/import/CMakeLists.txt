@@ -12,7 +12,7 @@ vg_library(import
           keepalived/tree.c
           base/arena.c base/default_file.c base/input.c base/local_host.c base/note.c
           base/shell.c base/value.c
-  LINK vg_conf vg_script vg_servers vg_shared)
+  LINK vg_conf vg_script vg_servers vg_shared vg_status)
 
 if(TARGET PkgConfig::YAML)
   target_compile_definitions(vg_import PRIVATE VG_HAS_YAML)

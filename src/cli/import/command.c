@@ -5,11 +5,11 @@
  * ./: the command
  *   command           reads the files, runs the steps, verifies the result and prints it
  *   stopper           refuses scripts that stop or start keepalived, for migrate
- *   own_file          the running keepalived's file, which is converted if the command names none
  *   privacy           keeps the output as private as the input
  *   result_notes      notes that follow from the loaded result
  *   survey            what this host's keepalived is configured to do, for doctor and migrate
- *   daemons           the running keepalived daemons, and their command lines
+ *   own_file          the running keepalived's file, which is converted if the command names none
+ *   daemons           finds keepalived's unit, its processes, and the files that they read
  *
  * plan/: decides the content of the result, from the files of all hosts
  *   plan_write        prints it as vipgossip.conf
@@ -218,9 +218,9 @@ static bool find_reader(struct reading *reading, const struct import_file *file)
 {
     reading->own = (struct daemon){};
     return file->stream != nullptr ||
-           own_file_find_reader(file->name,
-                                reading->count == 1 || local_is_keepalived_path(file->name),
-                                &reading->own);
+           daemons_find_reader(file->name,
+                               reading->count == 1 || local_is_keepalived_path(file->name),
+                               &reading->own);
 }
 
 /* Returns nullptr, or why the file cannot be read. */

@@ -9,6 +9,8 @@
 #include "host/proc.h"
 #include "servers/running.h"
 #include "shared/unit.h"
+#include "status/advice.h"
+#include "text/buffer.h"
 #include "text/textfile.h"
 
 #include <getopt.h>
@@ -21,7 +23,70 @@
 #define GENERATIONS_MAX 64
 #define NO_USER         (-1)
 
+/* --- units --- */
+
+enum use {
+    USE_IMPOSSIBLE,
+    USE_POSSIBLE,
+    USE_CURRENT
+};
+
+static enum use find_use(const char *systemctl, const char *name)
+{
+    const struct unit unit = unit_show_with(systemctl, name);
+    enum use ret = USE_IMPOSSIBLE;
+
+    if (unit_is_up(&unit) || unit_has(&unit, "UnitFileState", "enabled"))
+        ret = USE_CURRENT;
+    else if (unit_has(&unit, "LoadState", "loaded"))
+        ret = USE_POSSIBLE;
+    unit_free(unit);
+    return ret;
+}
+
+const char *daemons_choose_unit(const char *systemctl)
+{
+    const enum use snap = find_use(systemctl, UNIT_KEEPALIVED_SNAP);
+
+    return snap != USE_IMPOSSIBLE && snap > find_use(systemctl, UNIT_KEEPALIVED)
+               ? UNIT_KEEPALIVED_SNAP
+               : UNIT_KEEPALIVED;
+}
+
+/* Finds the service of the system in which the process runs. */
+static bool find_service(long pid, struct unit_word *ret)
+{
+    char groups[4096];
+
+    (void)textfile_read(running_path("", pid, "cgroup").text, 0, groups, sizeof(groups));
+    char *end = strstr(groups, ".service\n");
+
+    if (end == nullptr)
+        end = strstr(groups, ".service/"); /* Podman puts a container in a group below its unit */
+    if (end == nullptr || strstr(groups, "/user.slice/") != nullptr)
+        return false;
+    end[strlen(".service")] = '\0';
+    const char *slash = strrchr(groups, '/');
+
+    return slash != nullptr && snprintf(ret->text, sizeof(ret->text), "%s", slash + 1) > 0;
+}
+
 /* --- processes --- */
+
+/* The program in keepalived's snap is named like keepalived-519. " (deleted)" follows the name
+ * after an upgrade. */
+static bool is_keepalived_program(const char *path)
+{
+    const char *name = basename(path);
+
+    if (strncmp(name, DAEMONS_PROGRAM, strlen(DAEMONS_PROGRAM)) != 0)
+        return false;
+    const char *rest = name + strlen(DAEMONS_PROGRAM);
+    const size_t version = rest[0] == '-' ? strspn(rest + 1, "0123456789.") : 0;
+
+    rest += version > 0 ? 1 + version : 0;
+    return rest[0] == '\0' || strcmp(rest, " (deleted)") == 0;
+}
 
 static int64_t find_user(long pid)
 {
@@ -41,7 +106,37 @@ static bool is_keepalived(long pid)
 
     if (readlink(running_path("", pid, "exe").text, path, sizeof(path) - 1) < 0)
         (void)textfile_read(running_path("", pid, "cmdline").text, 0, path, sizeof(path));
-    return running_is_keepalived_program(path);
+    return is_keepalived_program(path);
+}
+
+struct sighting {
+    const char *root;
+    long pid;
+};
+
+static bool note_sighting(void *arg, const char *number)
+{
+    struct sighting *lowest = arg;
+    const char *root = lowest->root;
+    const long pid = (long)number_leading(number, 10);
+    char path[PATH_MAX] = "";
+
+    if ((is_keepalived_program(running_read_name(root, pid).text) ||
+         (readlink(running_path(root, pid, "exe").text, path, sizeof(path) - 1) > 0 &&
+          is_keepalived_program(path))) &&
+        running_lives_here(root, pid) && (lowest->pid == 0 || pid < lowest->pid))
+        lowest->pid = pid;
+    return true;
+}
+
+long daemons_find_any(const char *root)
+{
+    struct sighting lowest = {.root = root};
+    char path[PATH_MAX];
+
+    (void)snprintf(path, sizeof(path), "%s/proc", root);
+    (void)proc_walk(path, note_sighting, &lowest);
+    return lowest.pid;
 }
 
 /* A capability counts only in this user namespace, because any user can create another. */
@@ -93,7 +188,7 @@ static bool visit_if_daemon(void *arg, const char *number)
     if (!is_keepalived(pid))
         return true;
     if (!search->has_unit)
-        search->unit = unit_show(unit_choose_keepalived("systemctl"));
+        search->unit = unit_show(daemons_choose_unit("systemctl"));
     search->has_unit = true;
     const long main_pid = (long)number_leading(unit_get(&search->unit, "MainPID"), 10);
     const int64_t user = find_user(pid);
@@ -124,6 +219,125 @@ void daemons_visit(daemons_visitor *visit, void *arg)
 
     (void)proc_walk("/proc", visit_if_daemon, &search);
     unit_free(search.unit);
+}
+
+/* --- choosing --- */
+
+/* The keepalived of the highest rank, among all or among those that read `path`. */
+struct choice {
+    const char *path;
+    bool may_guess;
+    struct daemon *best;
+    bool is_ambiguous;
+};
+
+/* keepalived leaves its directory when it becomes a daemon, so a relative path leads nowhere. */
+static bool reads(const struct choice *choice, const struct daemon_options *options)
+{
+    return daemons_has_file(options, choice->path) ||
+           (choice->may_guess && options->is_relative && access(options->file, F_OK) < 0 &&
+            strcmp(basename(options->file), basename(choice->path)) == 0);
+}
+
+static void consider(void *arg, const struct daemon *daemon)
+{
+    struct choice *choice = arg;
+
+    if (daemon->rank == 0 || daemon->rank < choice->best->rank ||
+        (choice->path != nullptr && !reads(choice, &daemon->options)))
+        return;
+    if (daemon->rank == choice->best->rank) {
+        choice->is_ambiguous |=
+            choice->path == nullptr || strcmp(daemon->options.id, choice->best->options.id) != 0;
+        return;
+    }
+    *choice->best = *daemon;
+    choice->is_ambiguous = false;
+}
+
+bool daemons_find_reader(const char *path, bool may_guess, struct daemon *ret)
+{
+    struct choice choice = {.path = path, .may_guess = may_guess, .best = ret};
+
+    *ret = (struct daemon){};
+    daemons_read_options("", 0, &ret->options);
+    daemons_visit(consider, &choice);
+    return !choice.is_ambiguous;
+}
+
+static bool can_find_file(const struct daemon_options *options)
+{
+    char seen[2 * PATH_MAX];
+
+    (void)snprintf(seen, sizeof(seen), "%s%s", options->root, options->file);
+    return access(seen, F_OK) == 0;
+}
+
+bool daemons_find_own(struct daemon *ret, struct daemons_text *ret_doubt)
+{
+    const struct daemon_options *options = &ret->options;
+    char *doubt = ret_doubt->text;
+    constexpr size_t size = sizeof(ret_doubt->text);
+    char usual[PATH_MAX];
+
+    doubt[0] = '\0';
+    default_file_find("", nullptr, usual);
+    if (!daemons_find_reader(nullptr, false, ret))
+        (void)buffer_append(doubt, size, "several keepalived daemons are running");
+    else if (ret->pid != 0 && !can_find_file(options))
+        (void)buffer_append(doubt, size, "keepalived (pid %ld) was started with %s", ret->pid,
+                            options->is_relative ? "a relative path to its configuration"
+                                                 : "a file that cannot be found");
+    else if (ret->pid != 0 && !ret->is_in_unit && !daemons_has_file(options, usual) &&
+             default_file_has_content(usual))
+        (void)buffer_append(doubt, size,
+                            "keepalived (pid %ld) runs outside keepalived.service and reads %s, "
+                            "but %s exists too",
+                            ret->pid, options->file, usual);
+    return doubt[0] == '\0';
+}
+
+/* --- stopping --- */
+
+/* Returns true if the service exists for this process. cron, monit or rc.local may have started
+ * keepalived too, and they must go on. */
+static bool is_main_process(const struct unit *service, long pid)
+{
+    return number_leading(unit_get(service, "MainPID"), 10) == pid ||
+           strstr(unit_get(service, "ExecStart"), "keepalived") != nullptr;
+}
+
+/* `disable` has no effect on a generated unit, and `--now` has none on an init script. */
+static struct advice_text advise_disabling(const struct unit *service)
+{
+    const struct advice_text name = advice_quote_unit(unit_get(service, "Id"));
+    const char *source = unit_find_source(service);
+
+    if (source != nullptr)
+        return advice_format("Remove the [Install] section from %s, and run 'systemctl "
+                             "daemon-reload && systemctl stop %s'",
+                             source, name.text);
+    if (unit_is_init_script(service))
+        return advice_format("Run 'systemctl disable %s && systemctl stop %s'", name.text,
+                             name.text);
+    return advice_format("Run 'systemctl disable --now %s'", name.text);
+}
+
+struct daemons_text daemons_advise_stopping(long pid)
+{
+    struct unit_word name;
+    const struct unit service = find_service(pid, &name) ? unit_show(name.text) : (struct unit){};
+    const struct advice_text advice =
+        unit_is_up(&service) && is_main_process(&service, pid)
+            ? advise_disabling(&service)
+            : advice_format("Remove what starts keepalived (rc.local, cron, monit or a container), "
+                            "and run 'kill %ld'",
+                            pid);
+    struct daemons_text ret;
+
+    (void)snprintf(ret.text, sizeof(ret.text), "%s", advice.text);
+    unit_free(service);
+    return ret;
 }
 
 /* --- command lines --- */

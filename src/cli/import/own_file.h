@@ -15,10 +15,9 @@ bool own_file_find(FILE *err, struct daemon *ret);
 /* Returns the likeliest choice of own_file_find(), without a message. */
 void own_file_guess(struct daemon_options *ret);
 
-/* Finds the keepalived that reads a file which the command names. `may_guess` lets the base name
- * decide for a keepalived whose relative path leads nowhere. Returns false if several read the
- * file, with different IDs. */
-bool own_file_find_reader(const char *path, bool may_guess, struct daemon *ret);
+/* Reads the configuration as a keepalived with these options sees it. Each path in the result
+ * begins with options->root. */
+void own_file_read(const struct daemon_options *options, struct notes *notes, struct expand *ret);
 
 /* Refuses the conversion if keepalived sees other included files than `ours` has read. */
 void own_file_compare_includes(const struct daemon *own, const struct expand *ours);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: MIT
 #include "import/survey.h"
 
-#include "keepalived/expand.h"
 #include "keepalived/model.h"
 #include "keepalived/timers.h"
+#include "own_file.h"
 
 #include "common/span.h"
 
@@ -53,10 +53,7 @@ struct survey survey_keepalived(const struct daemon_options *options, const stru
     struct survey ret = {};
     struct expand expand;
 
-    expand_init(&expand, &notes, options->id);
-    expand.is_local = true;
-    expand.base.root = options->root;
-    expand_read_file(&expand, arena_format(&arena, "%s%s", options->root, options->file));
+    own_file_read(options, &notes, &expand);
     struct host host = {.file = options->file, .id = expand.id, .root = &expand.tree.root};
 
     model_read(&arena, &host);

@@ -5,15 +5,12 @@
 #include "ties.h"
 
 #include "common/clock.h"
-#include "common/number.h"
 #include "common/span.h"
 #include "import/balancing.h"
 #include "import/daemons.h"
 #include "import/survey.h"
-#include "servers/running.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
-#include "text/textfile.h"
 
 #include <poll.h>
 #include <string.h>
@@ -131,63 +128,6 @@ struct keepalived_timers keepalived_read_timers(const struct conf *conf)
 
 /* --- stopping --- */
 
-/* Finds the service of the system in which the process runs. */
-static bool find_service(long pid, struct unit_word *ret)
-{
-    char groups[4096];
-
-    (void)textfile_read(running_path("", pid, "cgroup").text, 0, groups, sizeof(groups));
-    char *end = strstr(groups, ".service\n");
-
-    if (end == nullptr)
-        end = strstr(groups, ".service/"); /* Podman puts a container in a group below its unit */
-    if (end == nullptr || strstr(groups, "/user.slice/") != nullptr)
-        return false;
-    end[strlen(".service")] = '\0';
-    const char *slash = strrchr(groups, '/');
-
-    return slash != nullptr && snprintf(ret->text, sizeof(ret->text), "%s", slash + 1) > 0;
-}
-
-/* Returns true if the service exists for this process. cron, monit or rc.local may have started
- * keepalived too, and they must go on. */
-static bool is_main_process(const struct unit *service, long pid)
-{
-    return number_leading(unit_get(service, "MainPID"), 10) == pid ||
-           strstr(unit_get(service, "ExecStart"), "keepalived") != nullptr;
-}
-
-/* `disable` has no effect on a generated unit, and `--now` has none on an init script. */
-static struct advice_text advise_disabling(const struct unit *service)
-{
-    const struct advice_text name = advice_quote_unit(unit_get(service, "Id"));
-    const char *source = unit_find_source(service);
-
-    if (source != nullptr)
-        return advice_format("Remove the [Install] section from %s, and run 'systemctl "
-                             "daemon-reload && systemctl stop %s'",
-                             source, name.text);
-    if (unit_is_init_script(service))
-        return advice_format("Run 'systemctl disable %s && systemctl stop %s'", name.text,
-                             name.text);
-    return advice_format("Run 'systemctl disable --now %s'", name.text);
-}
-
-static struct advice_text advise_stopping(long pid)
-{
-    struct unit_word name;
-    const struct unit service = find_service(pid, &name) ? unit_show(name.text) : (struct unit){};
-    const struct advice_text ret =
-        unit_is_up(&service) && is_main_process(&service, pid)
-            ? advise_disabling(&service)
-            : advice_format("Remove what starts keepalived (rc.local, cron, monit or a container), "
-                            "and run 'kill %ld'",
-                            pid);
-
-    unit_free(service);
-    return ret;
-}
-
 /* Returns true if `pid` is 0. Otherwise reports that this keepalived is not in the unit `name`. */
 static bool accept_outsider(long pid, const char *name, FILE *err)
 {
@@ -200,7 +140,7 @@ static bool accept_outsider(long pid, const char *name, FILE *err)
                     "enable that unit. Otherwise the next step can stop your service for good.\n"
                     "%s. Do that on the backups first, and on the master once they are prepared, "
                     "because its VIPs then move.",
-                    pid, name, advise_stopping(pid).text);
+                    pid, name, daemons_advise_stopping(pid).text);
 }
 
 bool keepalived_can_stop(const char *name, const struct conf *conf, FILE *err)

@@ -42,6 +42,7 @@
 #include "conf/routed.h"
 #include "doctor/command.h"
 #include "host/host.h"
+#include "import/daemons.h"
 #include "import/stopper.h"
 #include "ipc/control.h"
 #include "shared/file_mode.h"
@@ -466,7 +467,7 @@ static int run_step(const struct invocation *invocation, bool (*step)(struct mig
     self->out = invocation->streams.out;
     self->err = invocation->streams.err;
     self->socket = invocation->socket_is_given ? invocation->socket : self->conf.control_socket;
-    self->keepalived = unit_choose_keepalived("systemctl");
+    self->keepalived = daemons_choose_unit("systemctl");
     self->has_unit = keepalived_has_unit(self->keepalived);
     self->facts = snapshot_parse(nullptr);
     if (conf_read_file(CONF_FILE_DEFAULT, nullptr, &self->conf, &error) == 0)

@@ -3,6 +3,7 @@
 #include "ties.h"
 
 #include "common/array.h"
+#include "import/daemons.h"
 #include "shared/invocation.h"
 #include "status/advice.h"
 

@@ -15,7 +15,6 @@
 #include <unistd.h>
 
 #define TEXT_BYTES 256
-#define KEEPALIVED "keepalived"
 #define SELF       (-1L) /* in place of a pid */
 
 /* --- processes --- */
@@ -102,6 +101,20 @@ static bool is_dead(const char *root, long pid)
     return state != nullptr && strchr("ZX", state[strlen("State:\t")]) != nullptr;
 }
 
+bool running_lives_here(const char *root, long pid)
+{
+    return !is_dead(root, pid) && running_shares_network(root, pid);
+}
+
+struct process_name running_read_name(const char *root, long pid)
+{
+    struct process_name ret;
+
+    (void)textfile_read(running_path(root, pid, "comm").text, 0, ret.text, sizeof(ret.text));
+    ret.text[strcspn(ret.text, "\n")] = '\0';
+    return ret;
+}
+
 struct search {
     const char *root;
     const char *const *names;
@@ -109,43 +122,14 @@ struct search {
     void *arg;
 };
 
-/* The program in keepalived's snap is named like keepalived-519. " (deleted)" follows the name
- * after an upgrade. */
-bool running_is_keepalived_program(const char *path)
-{
-    const char *name = basename(path);
-
-    if (strncmp(name, KEEPALIVED, strlen(KEEPALIVED)) != 0)
-        return false;
-    const char *rest = name + strlen(KEEPALIVED);
-    const size_t version = rest[0] == '-' ? strspn(rest + 1, "0123456789.") : 0;
-
-    rest += version > 0 ? 1 + version : 0;
-    return rest[0] == '\0' || strcmp(rest, " (deleted)") == 0;
-}
-
-/* keepalived can rename its processes with process_name, so its program counts too. */
-static bool is_wanted(const char *root, long pid, const char *name, const char *wanted)
-{
-    char path[TEXT_BYTES];
-
-    if (strcmp(wanted, KEEPALIVED) != 0)
-        return strcmp(name, wanted) == 0;
-    return running_is_keepalived_program(name) ||
-           (read_link(root, pid, "exe", path) && running_is_keepalived_program(path));
-}
-
 static bool visit_if_named(void *arg, const char *number)
 {
     const struct search *search = arg;
     const long pid = (long)number_leading(number, 10);
-    char name[TEXT_BYTES];
+    const struct process_name name = running_read_name(search->root, pid);
 
-    (void)textfile_read(running_path(search->root, pid, "comm").text, 0, name, sizeof(name));
-    name[strcspn(name, "\n")] = '\0';
     for (const char *const *wanted = search->names; *wanted != nullptr; wanted++)
-        if (is_wanted(search->root, pid, name, *wanted) && !is_dead(search->root, pid) &&
-            running_shares_network(search->root, pid))
+        if (strcmp(name.text, *wanted) == 0 && running_lives_here(search->root, pid))
             search->visit(search->arg, pid, *wanted);
     return true;
 }

@@ -85,34 +85,6 @@ bool unit_has_job(const struct unit *unit)
     return number_leading(unit_get(unit, "Job"), 10) != 0;
 }
 
-enum use {
-    USE_IMPOSSIBLE,
-    USE_POSSIBLE,
-    USE_CURRENT
-};
-
-static enum use find_use(const char *systemctl, const char *name)
-{
-    const struct unit unit = unit_show_with(systemctl, name);
-    enum use ret = USE_IMPOSSIBLE;
-
-    if (unit_is_up(&unit) || unit_has(&unit, "UnitFileState", "enabled"))
-        ret = USE_CURRENT;
-    else if (unit_has(&unit, "LoadState", "loaded"))
-        ret = USE_POSSIBLE;
-    unit_free(unit);
-    return ret;
-}
-
-const char *unit_choose_keepalived(const char *systemctl)
-{
-    const enum use snap = find_use(systemctl, UNIT_KEEPALIVED_SNAP);
-
-    return snap != USE_IMPOSSIBLE && snap > find_use(systemctl, UNIT_KEEPALIVED)
-               ? UNIT_KEEPALIVED_SNAP
-               : UNIT_KEEPALIVED;
-}
-
 /* systemctl quotes a word that has a backslash or a blank, as a shell would. */
 bool unit_next_word(const char **at, struct unit_word *ret)
 {

@@ -30,6 +30,11 @@ static off_t find_size(const char *root, const char *path)
     return stat(full, &status) == 0 ? status.st_size : -1;
 }
 
+bool default_file_has_content(const char *path)
+{
+    return find_size("", path) > 0;
+}
+
 /* Copies to `ret` the string in `bytes` that is another path to a keepalived.conf than the usual
  * one, if there is such a string. */
 static void search_strings(const char *bytes, size_t size, char ret[static PATH_MAX])

@@ -2,6 +2,8 @@
 /* Doctor recognises keepalived under its other names. */
 #include "doctor_support.h"
 
+#include "import/daemons.h"
+
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdint.h>

@@ -1,8 +1,25 @@
 // SPDX-License-Identifier: MIT
-/* daemons: the keepalived daemons that run on this host, and what their command lines say. */
+/* daemons: finds keepalived on this host: its unit, its processes, and the files that they read. */
 #pragma once
 
 #include <limits.h>
+
+#define DAEMONS_PROGRAM "keepalived"
+
+/* The units of keepalived's package and of its snap, as an operator types them. */
+#define UNIT_KEEPALIVED      "keepalived"
+#define UNIT_KEEPALIVED_SNAP "snap.keepalived.daemon"
+
+/* Returns UNIT_KEEPALIVED, or UNIT_KEEPALIVED_SNAP if that is the one which this host uses. */
+const char *daemons_choose_unit(const char *systemctl);
+
+/* Returns the lowest pid in this network namespace that has keepalived's name or program, whoever
+ * runs it, or 0. `root` precedes each path that is opened, and is "" except in tests. */
+long daemons_find_any(const char *root);
+
+struct daemons_text {
+    char text[3 * PATH_MAX];
+};
 
 struct daemon_options {
     char root[PATH_MAX];  /* leads to the directory that the process sees as / */
@@ -27,8 +44,19 @@ struct daemon {
 typedef void daemons_visitor(void *arg, const struct daemon *daemon);
 void daemons_visit(daemons_visitor *visit, void *arg);
 
+/* Finds the keepalived that vipgossip is to replace. If none runs, the result has pid 0, and the
+ * options of the installed one. Returns false, with the reason, if its file is not certain. */
+bool daemons_find_own(struct daemon *ret, struct daemons_text *ret_doubt);
+
+/* The same among those that read `path`. `may_guess` lets the base name decide for a keepalived
+ * whose relative path leads nowhere. Returns false if several read the file, with different IDs. */
+bool daemons_find_reader(const char *path, bool may_guess, struct daemon *ret);
+
+/* Returns a sentence, without its full stop, that says how to stop this keepalived for good. */
+struct daemons_text daemons_advise_stopping(long pid);
+
 /* Reads the options of the process `pid`, or the defaults of the installed keepalived if `pid` is
- * 0. `root` precedes each path that is opened, and is "" except in tests. */
+ * 0. `root` is that of daemons_find_any(). */
 void daemons_read_options(const char *root, long pid, struct daemon_options *ret);
 
 /* Returns true if `path` is the same file as the configuration that the process sees. */

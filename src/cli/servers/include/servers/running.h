@@ -21,6 +21,12 @@ struct proc_path running_find_root(const char *root, long pid);
 /* Returns the first number after `key` in a process's status, or -1. */
 int64_t running_read_status(const char *root, long pid, const char *key, unsigned base);
 
+struct process_name {
+    char text[64];
+};
+
+struct process_name running_read_name(const char *root, long pid);
+
 struct command_line {
     char text[64 * 1024];
     char *words[4096]; /* point into `text`, and end with nullptr */
@@ -30,13 +36,13 @@ struct command_line {
 void running_read_command_line(const char *root, long pid, struct command_line *ret);
 
 /* Calls `visit` for each live process that has one of the `names`, a list that ends with nullptr.
- * "keepalived" also stands for the other names under which that program runs. */
+ */
 typedef void running_visit_process(void *arg, long pid, const char *name);
 void running_each_process(const char *root, const char *const *names, running_visit_process *visit,
                           void *arg);
 
-/* Returns true if the path or name is one that keepalived's program has. */
-bool running_is_keepalived_program(const char *path);
+/* Returns true if the process has not exited, and is in this network namespace. */
+bool running_lives_here(const char *root, long pid);
 
 /* Returns true if the process is in this network namespace. */
 bool running_shares_network(const char *root, long pid);

@@ -8,10 +8,6 @@
 #define UNIT_DAEMON     "vipgossipd.service"
 #define UNIT_BOOT_ORDER "vipgossip-boot-order.service" /* written by `vipgossip migrate` */
 
-/* The units of keepalived's package and of its snap, as an operator types them. */
-#define UNIT_KEEPALIVED      "keepalived"
-#define UNIT_KEEPALIVED_SNAP "snap.keepalived.daemon"
-
 /* One word of a property: the name of a unit, or a path. */
 struct unit_word {
     char text[PATH_MAX];
@@ -41,9 +37,6 @@ bool unit_is_init_script(const struct unit *unit);
 const char *unit_find_source(const struct unit *unit);
 /* Returns true if systemd has yet to start or to stop the unit, or is doing so. */
 bool unit_has_job(const struct unit *unit);
-
-/* Returns UNIT_KEEPALIVED, or UNIT_KEEPALIVED_SNAP if that is the one which this host uses. */
-const char *unit_choose_keepalived(const char *systemctl);
 
 /* Copies the next word of a list and advances `*at`. Returns false at the end of the list. */
 bool unit_next_word(const char **at, struct unit_word *ret);

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Without a file name, import converts the file that the running keepalived reads, or asks for
 it. `migrate prepare` stops no keepalived that vipgossip could not replace."""
+import json
 import re
 
 import pytest
@@ -257,3 +258,56 @@ def test_prepare_refuses_another_network_namespace_and_its_remedy_works(make_hos
     host.shell(f"systemctl daemon-reload && {PREPARE}")
     host.shell("systemctl stop keepalived")
     hosts.cluster.wait_until(lambda: VIP in host.shell("ip -n lb address"), "vipgossipd serves")
+
+
+def describe(host, prefix=""):
+    return json.loads(host.shell(f"{prefix}{IMPORT} --json 2>/dev/null", (0, 1, 2)))["keepalived"]
+
+
+def test_the_answer_has_the_scripts_and_the_delay_of_the_files_that_keepalived_sees(make_hosts):
+    host = start_with_ids(make_hosts)
+    host.shell("mkdir -p /opt/box")
+    host.put("/opt/box/part.conf", "@wan notify /bin/true\n@lan $FIFO\n")
+    host.put("/opt/box/keepalived.conf",
+             "$FIFO=vrrp_notify_fifo_script /bin/true\n$WAIT=0.5\nglobal_defs {\n"
+             "include part.conf\nvrrp_startup_delay $WAIT\n}\n" + host.path(LAN).read_text())
+    restart_with(host, "/usr/sbin/keepalived -n -i lan", "BindPaths=/opt/box:/etc/keepalived")
+    assert_asks(host)
+    found = describe(host)
+    assert found["notify_scripts"] == [{"file": "/etc/keepalived/part.conf", "line": 2}], found
+    assert (found["unit"], found["doubt"], found["startup_delay_ms"]) == (
+        "keepalived.service", None, 500)
+
+
+def test_the_answer_does_not_take_an_unknown_file_for_one_without_scripts(make_hosts):
+    host = start_with_ids(make_hosts)
+    assert describe(host)["notify_scripts"] == []
+    host.shell(f"chmod 600 {CONF}")
+    doubts = [describe(host, "setpriv --reuid nobody ")]
+    host.put(CONF, f"include {CONF}\n")
+    doubts.append(describe(host))
+    restart_with(host, "/usr/sbin/keepalived -f lan.conf -i lan", DAEMON)
+    doubts.append(describe(host))
+    for found, why in zip(doubts, ("Permission denied", "levels deep", "relative path")):
+        assert why in found["doubt"] and found["notify_scripts"] is None, found
+    assert doubts[-1]["daemons"][0]["addresses"] is None
+    host.shell(f"systemctl stop keepalived; rm {CONF}")
+    assert describe(host)["notify_scripts"] == []
+
+
+def test_the_answer_says_which_daemons_outlive_the_unit(make_hosts):
+    def outliving():
+        return [(one["addresses"], one["how_to_stop"])
+                for one in describe(host)["daemons"] if one["outlives_unit"]]
+
+    host = start_with_ids(make_hosts)
+    other = [([VIP], "Run 'systemctl disable --now other.service'")]
+    host.shell(OTHER_DAEMON.replace("other", "tied -p PartOf=keepalived.service") + f" -f {LAN}")
+    assert len(describe(host)["daemons"]) == 2 and not outliving()
+    host.shell(f"systemctl stop tied; {OTHER_DAEMON} -f {LAN}")
+    assert outliving() == other
+    # The unit may have started that one in a container.
+    restart_with(host, "/bin/sleep infinity", "Type=simple")
+    assert not outliving()
+    host.shell("systemctl stop keepalived")
+    assert outliving() == other

@@ -16,6 +16,8 @@ add_test(NAME tool_import_privacy
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_privacy.py ${CMAKE_BINARY_DIR})
 add_test(NAME tool_import_advice
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_advice.py ${CMAKE_BINARY_DIR})
+add_test(NAME tool_import_json
+  COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_json.py ${CMAKE_BINARY_DIR})
 add_test(NAME tool_import_limits
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_limits.py ${CMAKE_BINARY_DIR})
 add_test(NAME tool_import_timers

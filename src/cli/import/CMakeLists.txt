@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_library(import
-  SOURCES command.c daemons.c own_file.c privacy.c result_notes.c stopper.c survey.c
+  SOURCES answer.c command.c daemons.c own_file.c privacy.c result_notes.c stopper.c survey.c
           plan/advice.c plan/patience.c plan/plan.c plan/plan_balancer.c plan/plan_check.c
           plan/plan_election.c plan/plan_network.c plan/plan_node.c plan/plan_notify.c
           plan/plan_route.c plan/plan_vip.c plan/plan_write.c plan/program.c plan/reliance.c
@@ -12,7 +12,7 @@ vg_library(import
           keepalived/tree.c
           base/arena.c base/default_file.c base/input.c base/local_host.c base/note.c
           base/shell.c base/value.c
-  LINK vg_conf vg_script vg_servers vg_shared vg_status)
+  LINK vg_conf vg_script vg_servers vg_shared vg_status PkgConfig::JANSSON)
 
 if(TARGET PkgConfig::YAML)
   target_compile_definitions(vg_import PRIVATE VG_HAS_YAML)

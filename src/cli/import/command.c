@@ -5,6 +5,7 @@
  * ./: the command
  *   command           reads the files, runs the steps, verifies the result and prints it
  *   stopper           refuses scripts that stop or start keepalived, for migrate
+ *   answer            the result as JSON, and what it says about this host's keepalived
  *   privacy           keeps the output as private as the input
  *   result_notes      notes that follow from the loaded result
  *   survey            what this host's keepalived is configured to do, for doctor and migrate
@@ -58,6 +59,7 @@
  */
 #include "import/command.h"
 
+#include "answer.h"
 #include "container/container_file.h"
 #include "container/container_hosts.h"
 #include "keepalived/expand.h"
@@ -81,6 +83,11 @@ struct reading {
     struct daemon own;   /* the keepalived, if any, that reads the current file */
     const char *names[HOSTS_MAX];
     size_t count;
+};
+
+struct outputs {
+    struct cli_streams streams;
+    json_t *answer; /* with --json, receives the result in place of standard output */
 };
 
 /* Returns true if the file is one of this host's keepalived. */
@@ -363,7 +370,7 @@ static const char *verify_result(struct plan *plan, const char *text, size_t len
 }
 
 /* Prints the result if the daemon would accept it. Returns nullptr, or the reason for failure. */
-static const char *print_result(struct plan *plan, FILE *out)
+static const char *print_result(struct plan *plan, const struct outputs *to)
 {
     char *text = nullptr;
     size_t length = 0;
@@ -386,16 +393,21 @@ static const char *print_result(struct plan *plan, FILE *out)
     const char *ret = fclose(stream) != 0 ? "out of memory" : verify_result(plan, text, length);
     if (plan->arena->is_full)
         ret = note_find_refusal(plan->notes);
-    if (ret == nullptr)
-        (void)fwrite(text, 1, length, out);
+    if (ret == nullptr && to->answer != nullptr)
+        ret = answer_set_configuration(to->answer, text);
+    else if (ret == nullptr)
+        (void)fwrite(text, 1, length, to->streams.out);
     free(text);
     return ret;
 }
 
-static enum import_result finish(struct plan *plan, FILE *out, FILE *err)
+static enum import_result finish(struct plan *plan, const struct outputs *to)
 {
-    const char *failure = print_result(plan, out);
+    const char *failure = print_result(plan, to);
+    FILE *err = to->streams.err;
 
+    if (to->answer != nullptr)
+        answer_add_notes(to->answer, plan->notes);
     print_notes(plan->notes, NOTE_REVIEW, "differences to review:", err);
     print_notes(plan->notes, NOTE_INFO, "for information:", err);
     if (failure == nullptr)
@@ -404,8 +416,9 @@ static enum import_result finish(struct plan *plan, FILE *out, FILE *err)
 }
 
 static enum import_result convert(const struct import_file *files, size_t count,
-                                  const struct daemon *own, const struct cli_streams *streams)
+                                  const struct daemon *own, const struct outputs *to)
 {
+    const struct cli_streams *streams = &to->streams;
     struct arena arena = {};
     struct notes notes = {.arena = &arena};
     struct plan *plan = calloc(1, sizeof(*plan));
@@ -422,7 +435,7 @@ static enum import_result convert(const struct import_file *files, size_t count,
     if (hosts_read(&reading, files, count, streams->err)) {
         make_plan(plan);
         privacy_protect_output(plan, files, count, streams);
-        ret = finish(plan, streams->out, streams->err);
+        ret = finish(plan, to);
     }
     arena_clear(&arena);
     free(plan);
@@ -431,30 +444,45 @@ static enum import_result convert(const struct import_file *files, size_t count,
 
 enum import_result import_files(const struct import_file *files, size_t count, FILE *out, FILE *err)
 {
-    return convert(files, count, nullptr, &(struct cli_streams){.out = out, .err = err});
+    return convert(files, count, nullptr, &(struct outputs){.streams = {.out = out, .err = err}});
 }
 
-static enum import_result import_own_file(const struct cli_streams *streams)
+static enum import_result import_own_file(const struct outputs *to)
 {
     struct daemon own;
 
-    if (!own_file_find(streams->err, &own))
+    if (to->answer != nullptr)
+        answer_describe_keepalived(to->answer);
+    if (!own_file_find(to->streams.err, &own))
         return IMPORT_FAILED;
-    return convert(&(struct import_file){.name = own.options.file}, 1, &own, streams);
+    return convert(&(struct import_file){.name = own.options.file}, 1, &own, to);
 }
 
-int import_command(const struct invocation *invocation)
+static enum import_result import_operands(const struct invocation *invocation,
+                                          const struct outputs *to)
 {
-    const struct cli_streams *streams = &invocation->streams;
     struct import_file files[OPERANDS_MAX] = {};
 
-    if (invocation->operand_count == 0)
-        return (int)import_own_file(streams);
     for (size_t i = 0; i < invocation->operand_count; i++) {
         const char *name = invocation->operands[i];
 
         files[i].name = name;
-        files[i].stream = strcmp(name, "-") == 0 ? streams->in : nullptr;
+        files[i].stream = strcmp(name, "-") == 0 ? to->streams.in : nullptr;
     }
-    return (int)import_files(files, invocation->operand_count, streams->out, streams->err);
+    return convert(files, invocation->operand_count, nullptr, to);
+}
+
+int import_command(const struct invocation *invocation)
+{
+    struct outputs to = {.streams = invocation->streams};
+
+    if ((invocation->flags & FLAG_JSON) != 0 && (to.answer = answer_create()) == nullptr)
+        return CLI_FAIL(IMPORT_FAILED, to.streams.err, "out of memory");
+    const enum import_result ret =
+        invocation->operand_count == 0 ? import_own_file(&to) : import_operands(invocation, &to);
+
+    if (to.answer != nullptr)
+        answer_print(to.answer, to.streams.out);
+    json_decref(to.answer);
+    return (int)ret;
 }

@@ -71,6 +71,15 @@ static bool find_service(long pid, struct unit_word *ret)
     return slash != nullptr && snprintf(ret->text, sizeof(ret->text), "%s", slash + 1) > 0;
 }
 
+static bool is_in_dependent(long pid, const struct unit *unit)
+{
+    struct unit_word service;
+
+    return find_service(pid, &service) &&
+           (unit_has(unit, "ConsistsOf", service.text) || unit_has(unit, "BoundBy", service.text) ||
+            unit_has(unit, "RequiredBy", service.text));
+}
+
 /* --- processes --- */
 
 /* The program in keepalived's snap is named like keepalived-519. " (deleted)" follows the name
@@ -207,6 +216,7 @@ static bool visit_if_daemon(void *arg, const char *number)
 
     if (user == NO_USER || !(is_trusted || may_add_addresses(pid)))
         return true;
+    daemon.is_tied = daemon.is_in_unit || is_in_dependent(pid, &search->unit);
     daemons_read_options("", pid, &daemon.options);
     daemon.rank = is_trusted && daemon.options.runs_vrrp ? find_rank(&daemon) : 0;
     search->visit(search->arg, &daemon);
@@ -298,6 +308,25 @@ bool daemons_find_own(struct daemon *ret, struct daemons_text *ret_doubt)
 }
 
 /* --- stopping --- */
+
+static void note_tied(void *arg, const struct daemon *daemon)
+{
+    *(bool *)arg |= daemon->is_tied && daemon->shares_network;
+}
+
+/* A running unit without a keepalived of its own may have started this one in a container, whose
+ * processes belong to another unit. Only the stop can tell. */
+bool daemons_outlives_unit(const struct daemon *daemon)
+{
+    const struct unit unit = unit_show(daemons_choose_unit("systemctl"));
+    const bool is_up = unit_is_up(&unit);
+    bool has_own = false;
+
+    unit_free(unit);
+    if (is_up && !daemon->is_tied)
+        daemons_visit(note_tied, &has_own);
+    return !is_up || has_own;
+}
 
 /* Returns true if the service exists for this process. cron, monit or rc.local may have started
  * keepalived too, and they must go on. */

@@ -248,11 +248,12 @@ const struct command command_rows[] = {
         .heading = "Migration from keepalived",
         .name = "import",
         .run = import_command,
-        .usage = "import [FILE...]",
+        .usage = "import [--json] [FILE...]",
         .help = "convert keepalived.conf to vipgossip.conf;\n"
                 "reads this host's keepalived.conf, or one FILE per node, and lists every\n"
                 "difference in behaviour on standard error.\n"
                 "Exits with 0 same behaviour, 1 differences to review, 2 no result",
+        .flags = FLAG_JSON,
         .operand = "FILE",
         .has_many_operands = true,
     },

@@ -34,6 +34,7 @@ struct daemon_options {
 struct daemon {
     long pid;
     bool is_in_unit;     /* in keepalived's unit, or that of its snap */
+    bool is_tied;        /* in that unit, or in one that systemd stops together with it */
     bool shares_network; /* it runs in this network namespace */
     int rank;            /* how surely vipgossip is to replace this one; 0 if it is not */
     struct daemon_options options;
@@ -51,6 +52,9 @@ bool daemons_find_own(struct daemon *ret, struct daemons_text *ret_doubt);
 /* The same among those that read `path`. `may_guess` lets the base name decide for a keepalived
  * whose relative path leads nowhere. Returns false if several read the file, with different IDs. */
 bool daemons_find_reader(const char *path, bool may_guess, struct daemon *ret);
+
+/* Returns true if the daemon would certainly keep running after a stop of keepalived's unit. */
+bool daemons_outlives_unit(const struct daemon *daemon);
 
 /* Returns a sentence, without its full stop, that says how to stop this keepalived for good. */
 struct daemons_text daemons_advise_stopping(long pid);

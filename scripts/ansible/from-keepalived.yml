@@ -8,6 +8,8 @@
 # playbook stops at once if keepalived has any, unless vipgossip_force is set.
 # A host is lost if Ansible cannot reach it, or if a task has failed there. That alone causes no
 # rollback, because keepalived would then take a VIP that the lost host may still hold.
+# `vipgossip import` examines keepalived. The switch does not use `vipgossip migrate`, which can
+# refuse only after the installation, and does not finish while a check fails on a master.
 ---
 - name: Find the keepalived masters
   hosts: "{{ vipgossip_group | default('vipgossip') }}"
@@ -50,11 +52,6 @@
         __vipgossip_addresses: "{{ vipgossip_vips | map(attribute='address') | flatten
           | map('regex_replace', '/.*', '') }}"
 
-    - name: Check that systemd can stop keepalived
-      ansible.builtin.include_role:
-        name: vipgossip
-        tasks_from: switch_outside
-
     # One that is only enabled was stopped by a run that did not get to its end.
     - name: Record where keepalived runs, and its addresses
       ansible.builtin.set_fact:
@@ -64,6 +61,11 @@
         __vipgossip_old_has: "{{ __vipgossip_addresses | intersect(__vipgossip_listed.stdout
           | regex_findall('inet6? ([^/ ]+)')) | list
           if 'active' in __vipgossip_keepalived.stdout_lines else [] }}"
+
+    - name: Check that systemd can stop keepalived
+      ansible.builtin.include_role:
+        name: vipgossip
+        tasks_from: switch_outside
 
     - name: Choose the master that keeps serving
       ansible.builtin.set_fact:
@@ -312,7 +314,7 @@
       vars:
         __vipgossip_overlaps: "{{ __vipgossip_holds and __vipgossip_old_runs
           and __vipgossip_unserved | default([]) | length == 0
-          and __vipgossip_notify.rc == 0 and __vipgossip_notify.stdout | length == 0
+          and not __vipgossip_has_scripts
           and vipgossip_vips | map('list') | flatten | intersect(['service', 'mac'])
           | length == 0 }}"
         __vipgossip_enables: true

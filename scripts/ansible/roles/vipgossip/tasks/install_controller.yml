@@ -34,3 +34,4 @@
 
 - name: Install the build
   ansible.builtin.include_tasks: install_archive.yml
+  when: not __vipgossip_only_builds | default(false)

@@ -72,7 +72,6 @@ __vipgossip_address_form: "^([0-9]+[.]){3}[0-9]+$|:"
 # For from-keepalived.yml: the command that runs a script from standard input on a host, and the
 # scripts. Without -I, Python would import modules from the login folder, and run them as root.
 __vipgossip_python: ["{{ ansible_facts.python.executable }}", -I, "-"]
-__vipgossip_reader: "{{ lookup('ansible.builtin.file', role_path ~ '/files/read_keepalived.py') }}"
 __vipgossip_watcher: |
   {{ lookup('ansible.builtin.file', role_path ~ '/files/systemd_units.py') }}
   {{ lookup('ansible.builtin.file', role_path ~ '/files/watch_service.py')
@@ -89,3 +88,16 @@ __vipgossip_watched:
   addresses: "{{ __vipgossip_old_has }}"
   own: "{{ __vipgossip_snapshot.stdout | default('{}', true) | from_json }}"
   seconds: "{{ [60, vipgossip_wait | int] | max }}"
+# What `vipgossip import --json` says about this host's keepalived; {} if it has not answered.
+__vipgossip_answer: "{{ (__vipgossip_imported.stdout | default('{}', true) | from_json).keepalived
+  | default({}) }}"
+# The keepalived daemons that may take a VIP, and that a stop of keepalived.service would not end.
+__vipgossip_outsiders: >-
+  {%- set vips = __vipgossip_addresses + __vipgossip_canonical.stdout_lines | default([]) -%}
+  {%- set found = [] -%}
+  {%- for daemon in __vipgossip_answer.daemons | default([])
+  if (daemon.outlives_unit or __vipgossip_answer.unit != 'keepalived.service')
+  and (daemon.addresses is none or daemon.addresses | intersect(vips) | length > 0) -%}
+  {%- set _ = found.append(daemon) -%}
+  {%- endfor -%}
+  {{ found }}

@@ -124,6 +124,7 @@ static uv_poll_t *watch_socket(struct fetcher *fetcher, curl_socket_t socket)
         return nullptr;
     }
     watched->data = fetcher;
+    uv_unref((uv_handle_t *)watched); /* libcurl may keep a socket beyond its request */
     (void)curl_multi_assign(fetcher->multi, socket, watched);
     return watched;
 }

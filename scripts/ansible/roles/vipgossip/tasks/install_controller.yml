@@ -17,7 +17,7 @@
       umask 022
       archive=$2
       build=${archive%/*}
-      . "$1/scripts/lib/tools.sh"
+      PATH=/opt/vipgossip-tools/bin:$PATH
       # Without --fresh, CMake would keep the compiler of an earlier build, even if it is too old.
       cmake --fresh -S "$1" -B "$build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DVG_TESTS=OFF \
           -DVG_WERROR=OFF -DCMAKE_INSTALL_PREFIX="$3"

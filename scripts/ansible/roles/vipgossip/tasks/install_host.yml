@@ -66,7 +66,7 @@
       vars:
         __vipgossip_script: |
           scripts/install-deps build
-          . scripts/lib/tools.sh
+          PATH=/opt/vipgossip-tools/bin:$PATH
           cmake -S . -B build -DCMAKE_BUILD_TYPE=RelWithDebInfo -DVG_TESTS=OFF -DVG_WERROR=OFF \
               -DCMAKE_INSTALL_PREFIX="$1"
           cmake --build build --parallel "$(nproc)"
@@ -77,7 +77,7 @@
 
     - name: Install the build
       ansible.builtin.command:
-        argv: [sh, -euc, ". scripts/lib/tools.sh; cmake --install build --strip"]
+        argv: [sh, -euc, "PATH=/opt/vipgossip-tools/bin:$PATH cmake --install build --strip"]
         chdir: /usr/local/src/vipgossip
       changed_when: true
 

@@ -125,7 +125,7 @@ def make_story():
 def test_the_postgresql_how_to_as_printed(make_story):
     story = make_story(databases.Postgresql)
     site, pair = story.site, story.pair
-    site.assert_configured([VIP], ["primary", "running"])
+    site.assert_configured([VIP], ["primary", "running", "timeline"])
     story.drain()
 
     story.replica.paste("systemctl kill --signal STOP postgresql@15-main\n")
@@ -150,6 +150,11 @@ def test_the_postgresql_how_to_as_printed(make_story):
     site.wait(lambda: pair.query(story.replica, "select pg_is_in_recovery()") == "t\n"
               and not site.holders(VIP), "the old primary is in recovery")
     story.primary.paste("systemctl start postgresql@15-main\n")
+    site.wait(lambda: site.holders(VIP) == [story.primary]
+              and story.primary.status()["status"] == "warning"
+              and [check["name"] for check in story.replica.status()["checks"]
+                   if check["state"] == "failed"] == ["primary", "timeline"],
+              "status still warns of the diverged replica")
     story.rejoin()
     story.drain()
 

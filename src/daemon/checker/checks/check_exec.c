@@ -46,7 +46,8 @@ static bool could_not_run(const struct task *task)
     const struct exec_check *state = task->state;
 
     return state->exit_code == SCRIPT_NOT_RUN || state->exit_code == SPAWN_NOT_STARTED ||
-           (state->has_started != nullptr && !*state->has_started) || needs_hint(task);
+           (state->has_started != nullptr && !*state->has_started) ||
+           (task->check->role && needs_hint(task));
 }
 
 static void report_exit(struct task *task, bool is_ping)

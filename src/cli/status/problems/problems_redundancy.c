@@ -257,7 +257,8 @@ static void judge_primaries(const struct view *view, const struct snapshot_vip *
                     "find the node with the current data, and demote the others before you restart "
                     "anything. If several nodes may have this role, as replicas do, "
                     "set " SETTING("preempt = true")
-                    " for the VIP on every node");
+                    " for the VIP on every node, with " SETTING("preempt_delay = never")
+                    " if it must not fail back");
 }
 
 static void judge_network(const struct view *view, const struct snapshot_vip *vip)

@@ -205,13 +205,14 @@ struct advice_text advice_start(const struct snapshot *facts, const char *node)
                           "start vipgossipd", "start the vipgossip container");
 }
 
-/* A host that receives nothing cannot be logged into over the network. */
+/* A host that receives nothing cannot be logged into over the network. Swarm would replace a
+ * stopped container, whose daemon would then hear nobody and claim the VIP. */
 struct advice_text advice_stop_deaf(const struct snapshot *facts, const char *node)
 {
     const struct advice_text stop =
         advise_on_node(facts, node,
                        "run " COMMAND("systemctl stop vipgossipd"),
-                       "stop vipgossipd", "stop the vipgossip container");
+                       "stop vipgossipd", "stop the vipgossip container (on a swarm, stop Docker)");
 
     return advice_format("%s from its console, or disconnect that host", stop.text);
 }

@@ -148,7 +148,7 @@ static bool list_url(struct slice argument, FILE *out)
         list_value((struct slice){rest.text, (size_t)(at - rest.text)}, out);
         rest = skip(rest, (size_t)(at - rest.text) + 1);
     }
-    list_value(skip(rest, count_until(rest, "/?#") + 1), out);
+    list_value(skip(rest, count_until(rest, "/?#;") + 1), out);
     return true;
 }
 

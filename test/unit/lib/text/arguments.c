@@ -38,6 +38,7 @@ static void test_a_url_shows_only_its_host(void **)
     hides(wget, "http://me:p@ss/w0rd@db:8080/ping/sesame?token=k3x9&n=1: 404",
           "http://(hidden)@db:8080/(hidden): 404");
     hides(wget, "no job sesame, or bad token k3x9", "no job (hidden), or bad token (hidden)");
+    hides(COMMAND("sqlserver://db;password=hunter2"), "bad hunter2", "bad (hidden)");
     hides(COMMAND("--url=http://db?t=%2Fk3x9abc"), "bad /k3x9abc", "bad /(hidden)");
 }
 

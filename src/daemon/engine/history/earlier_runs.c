@@ -74,7 +74,9 @@ static void read_check(struct earlier_runs *runs, struct cursor event)
     char text[FIELD_MAX];
     const int check = conf_check_index(runs->conf, find_field(event, "check", text));
 
-    if (check >= 0 && strcmp(find_field(event, "to", text), "ok") == 0)
+    /* The event of the first pass may have been overwritten. */
+    if (check >= 0 && (strcmp(find_field(event, "to", text), "ok") == 0 ||
+                       strcmp(find_field(event, "from", text), "ok") == 0))
         runs->passed_checks |= UINT32_C(1) << check;
 }
 

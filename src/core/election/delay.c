@@ -150,11 +150,12 @@ static bool spares_holder(const struct core *core, uint8_t vip, const struct gro
     const struct record_vip *entry = members_entry(core, holder, vip);
     if (entry->ready == VIP_READY_NO)
         return false;
-    const bool outranks = election_prefers(core, vip, core->config.self, holder);
     if (entry->priority != core->draft.vips[vip].priority)
-        return outranks && group_stays(core, vip) && !fails_only_on(core, vip, holder, group);
+        return group_stays(core, vip) && election_prefers(core, vip, core->config.self, holder) &&
+               !fails_only_on(core, vip, holder, group);
     /* While spreading, the rank depends on the answer, so it must not count. */
-    return core->config.vips[vip].spares_equal && (outranks || core->spread.is_active);
+    return core->config.vips[vip].spares_equal &&
+           (core->spread.is_active || election_prefers(core, vip, core->config.self, holder));
 }
 
 /* Returns until when this node leaves the VIP to a preferred node that has started with it. 0: it

@@ -288,9 +288,9 @@ static bool is_noticeable(const struct core *core, uint8_t vip, const struct gro
 }
 
 struct record_delay delay_record_field(const struct core *core, uint8_t vip,
-                                       const struct group_fitness *group)
+                                       const struct group_fitness *group,
+                                       struct delay_finding finding)
 {
-    const struct delay_finding finding = delay_find(core, vip, group);
     struct record_delay ret = {};
     if (is_noticeable(core, vip, group, &finding)) {
         ret.kind = finding.kind;

@@ -16,7 +16,8 @@ struct delay_finding delay_find(const struct core *core, uint8_t vip,
                                 const struct group_fitness *group);
 /* Returns record_vip.delay for this node's entry, which must be complete otherwise [SPEC F10]. */
 struct record_delay delay_record_field(const struct core *core, uint8_t vip,
-                                       const struct group_fitness *group);
+                                       const struct group_fitness *group,
+                                       struct delay_finding finding);
 /* Returns until when a node that has just booted listens for a holder that it does not hear. 0: it
  * does not [SPEC R40]. */
 struct mono delay_listening_ends(const struct core *core, uint8_t vip);

@@ -303,7 +303,7 @@ void plan_failback(struct plan *plan)
                      "%s If the service keeps no data, you can set preempt_delay to %s.",
                      vip->name,
                      vip->failback == FAILBACK_NEVER
-                         ? "The result therefore has preempt_delay = never. With that, no other "
+                         ? "The result therefore has preempt_delay = never, so no other "
                            "host's weight moves the VIP here."
                          : "The result therefore has no preempt_delay, so this VIP with a notify "
                            "script stays on its holder until a check fails there.",

@@ -23,7 +23,9 @@ START_SECONDS = 10
 # Exceptions, console calls, and what the Content-Security-Policy blocked.
 PAGE_SOURCES = {"javascript", "console-api", "security"}
 # Its title is the time when its timer last ran.
-TIMER_PAGE = "data:text/html,<script>setInterval(() => document.title = Date.now(), 100)</script>"
+# Shows the time of its last timer in its URL. A tab that changed its title would not be throttled.
+TIMER_PAGE = ("data:text/html,<script>setInterval(() => history.replaceState(null, '', "
+              "location.href.split('%23')[0] + '%23' + Date.now()), 200)</script>")
 
 
 class Serve:
@@ -151,7 +153,7 @@ def chromium_flags(profile):
 
 class UndrivenBrowser:
     """Chromium without a driver, under which it would never throttle a hidden tab. It begins to do
-    so after a second instead of five minutes. Only the tabs' titles can be read."""
+    so after a second instead of five minutes. Only the tabs' titles and URLs can be read."""
 
     def __init__(self):
         self.profile = pathlib.Path(tempfile.mkdtemp(prefix="vg-chromium-"))
@@ -168,20 +170,20 @@ class UndrivenBrowser:
         with urllib.request.urlopen(request, timeout=30) as reply:
             return json.load(reply)
 
-    def open(self, url):
-        """Opens a tab, which hides the others. Returns a function that reads its title."""
+    def open(self, url, field="title"):
+        """Opens a tab, which hides the others. Returns a function that reads that field of it."""
         tab = self.ask(f"new?{urllib.parse.quote(url)}", "PUT")["id"]
-        return lambda: next(one["title"] for one in self.ask("list") if one["id"] == tab)
+        return lambda: next(one[field] for one in self.ask("list") if one["id"] == tab)
 
     def hide_until_throttled(self):
         """Hides all tabs, until the timer of one that was hidden last has not run for 5 s. Returns
         a function that tells for how many seconds it has not run."""
-        title = self.open(TIMER_PAGE)
-        timing.wait(lambda: title().isdigit(), 30, lambda: time.sleep(0.05), title)
+        url = self.open(TIMER_PAGE, "url")
+        timing.wait(lambda: url()[-1:].isdigit(), 30, lambda: time.sleep(0.05), url)
         self.open("about:blank")
 
         def idle_seconds():
-            return time.time() - int(title()) / 1000
+            return time.time() - int(url().rpartition("#")[2]) / 1000
 
         timing.wait(lambda: idle_seconds() > 5, 90, lambda: time.sleep(0.2),
                     lambda: "Chromium does not throttle a hidden tab")

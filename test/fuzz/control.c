@@ -219,9 +219,9 @@ static void publish(struct lab *lab)
                             .vip = bits >> 2 & 1U,
                             .node = NODE_NONE,
                             .reason = (enum reason)((bits >> 3) % REASON_COUNT)};
-    const uint8_t bound = change.type == CHANGE_VIP      ? VIP_STATE_COUNT
+    const uint8_t bound = change.type == CHANGE_VIP      ? (unsigned)VIP_STATE_COUNT
                           : change.type == CHANGE_HOLDER ? lab->engine.conf.node_count
-                          : change.type == CHANGE_CHECK  ? CHECK_STATE_COUNT
+                          : change.type == CHANGE_CHECK  ? (unsigned)CHECK_STATE_COUNT
                                                          : MEMBER_STATE_COUNT;
     struct pack pack;
     change.from = input_below(input, bound);

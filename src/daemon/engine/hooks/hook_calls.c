@@ -311,6 +311,6 @@ void hook_calls_absences(struct engine *engine)
 
 bool hook_calls_test(struct engine *engine)
 {
-    engine->hooks.test = (struct ipc_hook_result){.end = 0};
+    engine->hooks.test = (struct ipc_hook_result){};
     return call_for_node(engine, IPC_EVENT_TEST, "", "requested by an operator");
 }

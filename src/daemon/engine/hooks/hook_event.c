@@ -77,7 +77,7 @@ struct ipc_hook_call *hook_event_of_change(const struct change *change, const st
 
     if (call == nullptr)
         return nullptr;
-    call->event = event;
+    call->event = (enum ipc_hook_event)event;
     ipc_text_set(call->state, sizeof call->state, state);
     ipc_text_set(call->reason, sizeof call->reason, reason);
     if (is_check)

@@ -253,7 +253,7 @@ int holding_add(struct keeper *keeper, unsigned vip, uint64_t deadline_ns)
         return result;
     }
     vip_note_added(state, start_ns, deadline_ns);
-    keeper->updates.losses[vip].reason = 0;
+    keeper->updates.losses[vip].reason = IPC_LOST_NONE;
     followers_add(keeper, vip);
     return 0;
 }

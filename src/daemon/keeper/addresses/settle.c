@@ -89,7 +89,7 @@ void settle_report_links(struct keeper *keeper)
 static void release_on_link_down(struct keeper *keeper, unsigned vip,
                                  const struct interface *interface)
 {
-    keeper->updates.losses[vip].reason = 0;
+    keeper->updates.losses[vip].reason = IPC_LOST_NONE;
     report_link(keeper, vip, interface, interface->up ? IPC_LINK_DOWN : interface->state);
     if (keeper->vips[vip].phase != VIP_HELD)
         return;
@@ -262,7 +262,7 @@ static void restore_order(struct keeper *keeper)
 bool settle_is_pending(const struct keeper *keeper)
 {
     for (unsigned vip = 0; vip < keeper->conf.vip_count; vip++)
-        if (keeper->updates.losses[vip].reason != 0)
+        if (keeper->updates.losses[vip].reason != IPC_LOST_NONE)
             return true;
     for (unsigned i = 0; i < keeper->interface_count; i++)
         if (keeper->interfaces[i].went_down || keeper->interfaces[i].came_up)
@@ -281,8 +281,8 @@ static void settle_loss(struct keeper *keeper, unsigned vip)
         .type = IPC_LOST, .vip = (uint16_t)vip, .address = loss.address, .reason = loss.reason};
     char remover[32] = "";
 
-    keeper->updates.losses[vip].reason = 0;
-    if (loss.reason == 0 || keeper->vips[vip].phase != VIP_HELD)
+    keeper->updates.losses[vip].reason = IPC_LOST_NONE;
+    if (loss.reason == IPC_LOST_NONE || keeper->vips[vip].phase != VIP_HELD)
         return;
     if (loss.remover != 0 && loss.remover <= INT32_MAX)
         (void)snprintf(remover, sizeof(remover), " (process %u)", loss.remover & PID_BITS);

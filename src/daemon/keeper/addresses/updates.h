@@ -12,9 +12,9 @@ struct keeper;
 
 /* A lost address, still to be reported to the engine. */
 struct loss {
-    enum ipc_lost reason; /* 0: none */
-    uint16_t address;     /* index into conf.addresses */
-    uint32_t remover;     /* netlink port of the program that removed it; 0: unknown */
+    enum ipc_lost reason;
+    uint16_t address; /* index into conf.addresses */
+    uint32_t remover; /* netlink port of the program that removed it; 0: unknown */
 };
 
 struct updates {

@@ -219,9 +219,9 @@ static void test_results_of_another_shape_are_not_valid(void **)
     memset(result.detail, 'x', sizeof(result.detail));
     assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
     ipc_text_set(result.detail, sizeof(result.detail), "");
-    result.outcome = IPC_OUTCOME_UNKNOWN + 1;
+    result.outcome = (enum ipc_outcome)(IPC_OUTCOME_UNKNOWN + 1);
     assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
-    result.outcome = 0;
+    result.outcome = (enum ipc_outcome)0;
     assert_false(ipc_is_valid(IPC_CHECKER_TO_ENGINE, &result, sizeof(result)));
 }
 

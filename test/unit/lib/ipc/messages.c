@@ -146,7 +146,7 @@ static const struct validity_case cases[] = {
                     '0'}},
      false,
      false},
-    {"type zero", {.type = 0}, false, false},
+    {"type zero", {.type = IPC_NONE}, false, false},
     {"awake", {.type = IPC_AWAKE}, true, false},
     {"awake with a vip", {.type = IPC_AWAKE, .vip = 1}, false, false},
     {"a last will of a message's size", {.type = IPC_WILL}, false, false},
@@ -161,8 +161,8 @@ static const struct validity_case cases[] = {
     {"route of a third vip", {.type = IPC_ROUTE, .vip = 3}, false, false},
     {"route with a wild error", {.type = IPC_ROUTE, .error = 1}, false, false},
     {"freed by an address", {.type = IPC_VRRP_RELEASED, .address = 1}, false, false},
-    {"unknown type", {.type = 31}, false, false},
-    {"another unknown type", {.type = 63}, false, false},
+    {"unknown type", {.type = (enum ipc_type)31}, false, false},
+    {"another unknown type", {.type = (enum ipc_type)63}, false, false},
 };
 
 static void test_each_side_may_only_say_what_its_types_allow(void **)

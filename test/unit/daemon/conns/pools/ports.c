@@ -33,7 +33,7 @@ static void test_every_field_of_a_mapping_has_a_range(void **)
 
     for (unsigned i = 0; i < 15; i++)
         all[i] = web();
-    all[1].kind = IPC_MAPPING_PORTS + 1;
+    all[1].kind = (enum ipc_mapping_kind)(IPC_MAPPING_PORTS + 1);
     all[2].kind = IPC_MAPPING_PLAIN;
     all[3].kind = IPC_MAPPING_NONE;
     all[4].port_count = IPC_PORTS_MAX + 1;
@@ -47,7 +47,8 @@ static void test_every_field_of_a_mapping_has_a_range(void **)
     all[12].sender_count = IPC_SENDERS_MAX + 1;
     all[13].sender_count = all[14].sender_count = 1;
     all[13].senders[0].address.family = AF_INET6;
-    all[14].senders[0] = (struct ipc_sender){1, ADDRESS(2), IPC_SENDER_REPLACED + 1};
+    all[14].senders[0] =
+        (struct ipc_sender){1, ADDRESS(2), (enum ipc_sender_state)(IPC_SENDER_REPLACED + 1)};
     for (unsigned i = 0; i < 15; i++)
         assert_int_equal(ipc_is_valid(IPC_CHECKER_TO_CONNS, &all[i], sizeof(*all)), i == 0);
     assert_false(ipc_is_valid(IPC_CHECKER_TO_CONNS, all, sizeof(*all) - 1));

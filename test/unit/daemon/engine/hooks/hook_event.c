@@ -108,7 +108,7 @@ static bool is_valid_but_for(void (*spoil)(struct ipc_hook_call *call), size_t m
     }
 
 SPOIL(nothing, (void)call)
-SPOIL(event, call->event = IPC_EVENT_RECHECK + 1)
+SPOIL(event, call->event = (enum ipc_hook_event)(IPC_EVENT_RECHECK + 1))
 SPOIL(vip, call->vip[0] = '\0')
 SPOIL(check, call->check[0] = 'c')
 SPOIL(state, memset(call->state, 'x', sizeof call->state))

@@ -559,7 +559,7 @@ static void test_nonsense_from_the_keeper_ends_the_link(void **)
         {.type = IPC_ADD, .vip = 0},
         {.type = IPC_ADDED, .vip = VIPS},
         {.type = IPC_FRAME, .vip = 0, .address = ADDRESSES, .reason = IPC_FRAME_HOST},
-        {.type = 77},
+        {.type = (enum ipc_type)77},
     };
 
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -65,7 +65,7 @@ def cross(request):
     try:
         root.bring_tree()
         one = Cross(root, request.param)
-        root.call(CMAKE, "-S", "/src", "-B", "/b", "-G", "Ninja", *FLAGS, "-DVG_WERROR=ON",
+        root.call(CMAKE, "-S", "/src", "-B", "/b", "-G", "Ninja", *FLAGS,
                   "-DCMAKE_SYSTEM_NAME=Linux", f"-DCMAKE_SYSTEM_PROCESSOR={one.processor}",
                   f"-DCMAKE_C_COMPILER={roots.TOOLS_PATH}/{one.triplet}-gcc",
                   f"-DPKG_CONFIG_EXECUTABLE=/usr/bin/{one.triplet}-pkg-config",

@@ -96,7 +96,8 @@ def pack(*programs):
     """Returns a tar archive with these programs of this machine, and what they need."""
     libraries = set(re.findall(r"(/\S+) \(", subprocess.getoutput(f"ldd {' '.join(programs)}")))
     return subprocess.run(["tar", "-chP", "--transform=s|^/||", "/etc/passwd", "/etc/group",
-                           *programs, *libraries, "--no-recursion", "/run", "/tmp"],
+                           "/etc/ld.so.cache", *programs, *libraries,
+                           "--no-recursion", "/run", "/tmp"],
                           capture_output=True, check=True).stdout
 
 

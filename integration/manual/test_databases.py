@@ -153,7 +153,7 @@ def test_the_postgresql_how_to_as_printed(make_story):
     site.wait(lambda: site.holders(VIP) == [story.primary]
               and story.primary.status()["status"] == "warning"
               and [check["name"] for check in story.replica.status()["checks"]
-                   if check["state"] == "failed"] == ["primary", "timeline"],
+                   if not check["ok"]] == ["primary", "timeline"],
               "status still warns of the diverged replica")
     story.rejoin()
     story.drain()

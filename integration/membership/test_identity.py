@@ -194,7 +194,9 @@ def test_a_clone_stays_out_while_the_original_reboots_and_joins_once_renamed(mak
 @pytest.mark.long
 @pytest.mark.parametrize("has_third", [True, False], ids=("forget", "delete"))
 def test_a_clone_replaces_the_original_when_the_operator_says_so(make_hosts, has_third):
-    cluster = make_hosts("a", "b", "a", node={"a": {"priority": 200}})
+    # Without a delay of its own, the VIP would wait for a minute after the clone's boot.
+    cluster = make_hosts("a", "b", "a", node={"a": {"priority": 200}},
+                         vip={"web": {"preempt_delay": "0s"}})
     start_clone(cluster)
     remedy = cluster["n3"].status()["problem_remedies"][0]
     assert cluster["n1"].stop() == 0

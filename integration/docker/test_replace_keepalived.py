@@ -347,7 +347,9 @@ def test_a_container_that_replaces_a_killed_keepalived_deletes_its_address(site,
         # The client may still use the MAC address of the host whose leftover was deleted last.
         wait(site.served_by, "the client is served")
 
-    assert site.outage("the switch", replace) <= 2 * SWITCH_SECONDS
+    # Once the master's leftover is deleted, clients wait for keepalived's backup to time out.
+    limit = FAILOVER_SECONDS if first == "master" else 2 * SWITCH_SECONDS
+    assert site.outage("the switch", replace) <= limit
     site.assert_fails_over()
 
 

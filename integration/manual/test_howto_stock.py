@@ -211,7 +211,8 @@ systemctl start patroni@15-main
 
 
 # Debian has no k3s. This leaves its files, and a server that demands a client certificate.
-K3S = """mkdir -p /etc/rancher/k3s /var/lib/rancher/k3s/server/tls; cd /var/lib/rancher/k3s/server
+K3S = """apt-get update && apt-get install -y openssl
+mkdir -p /etc/rancher/k3s /var/lib/rancher/k3s/server/tls; cd /var/lib/rancher/k3s/server
 echo 'node-name: kept' >/etc/rancher/k3s/config.yaml; chmod 700 .; cd tls
 for ca in client-ca server-ca; do openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$ca \\
     -addext subjectAltName=IP:127.0.0.1 -out $ca.crt -keyout $ca.key; done

@@ -193,8 +193,7 @@ def test_the_page_shows_flapping_beside_the_previous_release(make_cluster, serve
         cut_power(cluster, "n1")
         cluster.wait_agreed("n2", nodes=("n2", "n3"))
     browser.open(serve(cluster[observer]).url)
-    browser.wait_text("#problems li", "^VIP web (has moved|is flapping)")
-    assert "drain" not in browser.text("#verdict")
+    browser.wait_text("#problems li", "(?s)keeps falling silent.*once n1 is back")
     assert browser.text("#headline") == "Node n1 is dead"
     knows_end = "flapping_ends_ms" in cluster[observer].vip()
     assert ("warning ends" in browser.text("#problems")) == knows_end

@@ -116,6 +116,39 @@ def test_a_package_with_its_own_libraries(fleet, tree, tmp_path, monkeypatch, ki
                                    vipgossip_release=str(tmp_path / "release"))
 
 
+def test_an_installed_program_without_the_answer_is_not_asked(fleet, tree):
+    installed = fleet.hosts["n1"].path("usr/local/bin/vipgossip")
+    installed.write_text('#!/bin/sh\necho "Usage: vipgossip import [FILE...]"\n')
+    installed.chmod(0o755)
+    try:
+        assert_refused_without_a_trace(fleet, vipgossip_deb=str(pack(tree, "vipgossip")),
+                                       vipgossip_prefix="/usr/local")
+    finally:
+        installed.unlink()
+
+
+def test_a_build_on_the_host_is_not_installed_before_a_refusal(fleet, tree):
+    """The source stands in for vipgossip's, and brings a cmake that only copies the command."""
+    for name in "CMakeLists.txt", "LICENSE", "docs", "vipgossip.conf.example":
+        (tree / name).touch()
+    (tree / "usr/bin").rename(tree / "src")
+    (tree / "scripts").mkdir()
+    (tree / "scripts/cmake").write_text('#!/bin/sh\ninstall -D src/vipgossip build/vipgossip\n'
+                                        'echo "$1" >>calls\n')
+    (tree / "scripts/install-deps").write_text(
+        "#!/bin/sh\ninstall -D scripts/cmake /opt/vipgossip-tools/bin/cmake\n")
+    (tree / "scripts/install-deps").chmod(0o755)
+    host = fleet.hosts["n1"]
+    try:
+        result = fleet.play("from-keepalived", inventory=fleet.vary(
+            vipgossip_install="host", vipgossip_source=str(tree)))
+        assert REFUSAL in result.text, result.text
+        assert shell(host, "cat /usr/local/src/vipgossip/calls").split() == ["-S", "--build"]
+        assert shell(host, "getent passwd vipgossip || true") == ""
+    finally:
+        shell(host, "rm -rf /opt/vipgossip-tools /usr/local/src/vipgossip /var/cache/vipgossip")
+
+
 def test_a_preview_says_that_it_cannot_build_on_the_host(fleet):
     result = fleet.play("from-keepalived", "--check", inventory=fleet.vary(
         vipgossip_install="host", vipgossip_source=str(paths.ROOT)))

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
-# Waits until a standby has asked on the wire who has each VIP, which it does every ten seconds, so
-# that the status knows whether the network lets a new holder be reached. Judges nothing.
+# Waits until a standby has probed each VIP on the link, as it does every ten seconds. The status
+# then knows whether the network lets a new holder be reached. Judges nothing.
 ---
 - name: Wait until each holder has been probed
   ansible.builtin.command:

@@ -61,7 +61,7 @@
 
 - name: List the files installed from a build
   ansible.builtin.command:
-    argv: [cat, /usr/local/src/vipgossip/build/install_manifest.txt]
+    argv: [cat, "{{ __vipgossip_host_source }}/build/install_manifest.txt"]
   register: __vipgossip_manifest
   check_mode: false
   changed_when: false
@@ -94,7 +94,7 @@
     - "{{ __vipgossip_polkit }}"
     - /opt/vipgossip-tools
     - /run/vipgossip
-    - /usr/local/src/vipgossip
+    - "{{ __vipgossip_host_source }}"
     - /var/cache/vipgossip
     - /var/lib/vipgossip
 

@@ -1,24 +1,29 @@
 # SPDX-License-Identifier: MIT
-# __vipgossip_imported: the result of `vipgossip import --json`. A host without vipgossip runs a
+# __vipgossip_imported: the result of `vipgossip import --json`. A host without that command runs a
 # temporary copy, so this changes nothing, and runs in check mode too. Only a build on the host
-# cannot be had that way, because it needs a compiler there.
+# cannot be had that way, because it needs a compiler there. That build is not installed yet.
 ---
-- name: Look for the program
-  ansible.builtin.stat:
-    path: "{{ __vipgossip_tool }}"
+- name: Ask the installed program for its options
+  ansible.builtin.command:
+    argv: ["{{ __vipgossip_tool }}", import, --help]
   register: __vipgossip_reader
+  check_mode: false
+  changed_when: false
+  failed_when: false
 
-- name: Build vipgossip, to read keepalived's configuration
-  ansible.builtin.include_tasks: install.yml
-  when: not __vipgossip_reader.stat.exists and vipgossip_install == 'host'
-    and not ansible_check_mode
+- name: Decide which program reads keepalived's configuration
+  ansible.builtin.set_fact:
+    __vipgossip_needs_build: "{{ not __vipgossip_reader.stdout and vipgossip_install == 'host' }}"
+    __vipgossip_needs_copy: "{{ '--json' not in __vipgossip_reader.stdout
+      and vipgossip_install not in ['host', 'none'] }}"
+
+- name: Build the program on the host
+  ansible.builtin.include_tasks: build_host.yml
+  when: __vipgossip_needs_build and not ansible_check_mode
 
 - name: Examine keepalived
   check_mode: false
   diff: false
-  vars:
-    __vipgossip_needs_copy: "{{ not __vipgossip_reader.stat.exists
-      and vipgossip_install not in ['host', 'none'] }}"
   block:
     - name: Make a temporary copy of the program
       ansible.builtin.include_tasks: switch_unpack.yml
@@ -29,6 +34,7 @@
       ansible.builtin.command:
         argv:
           - "{{ __vipgossip_copy.path ~ '/vipgossip' if __vipgossip_needs_copy
+            else __vipgossip_host_source ~ '/build/vipgossip' if __vipgossip_needs_build
             else __vipgossip_tool }}"
           - import
           - --json
@@ -52,8 +58,7 @@
     - not __vipgossip_answer
     - __vipgossip_old_runs or not __vipgossip_before
   vars:
-    __vipgossip_is_unbuilt: "{{ ansible_check_mode and vipgossip_install == 'host'
-      and not __vipgossip_reader.stat.exists }}"
+    __vipgossip_is_unbuilt: "{{ ansible_check_mode and __vipgossip_needs_build }}"
   block:
     - name: Warn that keepalived was not examined
       ansible.builtin.debug:

@@ -23,7 +23,7 @@ __vipgossip_port: "{{ vipgossip_options.port | default(7112) }}"
 __vipgossip_socket: "{{ vipgossip_options.control_socket
   | default('/run/vipgossip/control.sock') }}"
 __vipgossip_ask: ["{{ __vipgossip_tool }}", --socket, "{{ __vipgossip_socket }}"]
-# A node that is being removed is none any more.
+# Without a node that is being removed.
 # In the order of the inventory. The filter `difference` loses it, so that the file of the daemon
 # would be another one each time.
 __vipgossip_members: "{{ groups[vipgossip_group]
@@ -42,6 +42,7 @@ __vipgossip_retries: "{{ [1, vipgossip_wait | int] | max }}"
 __vipgossip_deb: "{{ vipgossip_deb | default(__vipgossip_artifact | default(''), true)
   | default(lookup('ansible.builtin.pipe', 'ls -t ' ~ (vipgossip_source | quote)
   ~ '/build-deb/vipgossip_*.deb 2>/dev/null | head -n 1'), true) }}"
+__vipgossip_host_source: /usr/local/src/vipgossip
 __vipgossip_package: /var/cache/vipgossip/package.deb
 __vipgossip_local: "{{ vipgossip_archive if vipgossip_install == 'archive'
   else vipgossip_source ~ '/build-ansible/' ~ vipgossip_install ~ '.tar.gz' }}"

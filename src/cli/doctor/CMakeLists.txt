@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: MIT
 vg_library(doctor
-  SOURCES doctor.c doctor_arp.c doctor_boot.c doctor_config.c doctor_conflict.c
-          doctor_connections.c doctor_daemon.c doctor_finding.c doctor_firewall.c doctor_host.c
-          doctor_keepalived.c doctor_kernel.c doctor_link.c doctor_peer.c doctor_platform.c
-          doctor_process.c doctor_scan.c doctor_servers.c doctor_sysctl.c doctor_targets.c
-          doctor_udp.c doctor_units.c doctor_user.c ruleset.c
-          programs/doctor_access.c programs/doctor_commands.c programs/doctor_programs.c
-          programs/runnable.c programs/runnable_remedy.c programs/shebang.c
+  SOURCES command.c
+          checks/cloud.c checks/configuration.c checks/conflict.c checks/connections.c
+          checks/daemon.c checks/firewall.c checks/groups.c checks/health.c checks/interface.c
+          checks/peers.c checks/privileges.c checks/programs.c checks/servers.c checks/sysctl.c
+          checks/udp.c checks/units.c
+          findings/commands.c findings/line.c findings/runnable_remedy.c
+          facts/access.c facts/arp.c facts/host.c facts/keepalived.c facts/processes.c
+          facts/ruleset.c facts/runnable.c facts/scan.c facts/shebang.c facts/systemd.c
   LINK vg_conf vg_conns vg_host vg_import vg_ipc vg_script vg_scripts vg_servers vg_shared
        vg_status PkgConfig::JANSSON)
 target_compile_definitions(vg_doctor PRIVATE VG_VERSION="${PROJECT_VERSION}"

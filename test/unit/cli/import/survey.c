@@ -3,7 +3,7 @@
 #include "import/survey.h"
 #include "import/daemons.h"
 
-#include "doctor_support.h"
+#include "fixture.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,0 +1,371 @@
+// SPDX-License-Identifier: MIT
+/* Checks the sysctls that VIP how-to guides often change, and their effect on a /32 address. */
+#include "common/number.h"
+#include "conf/routed.h"
+#include "facts/model.h"
+
+#include <arpa/inet.h>
+#include <linux/rtnetlink.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#define IPV4_CONF "/proc/sys/net/ipv4/conf/%s/%s"
+
+struct sysctl_name {
+    char text[16];
+};
+
+/* Converts an interface name for sysctl(8): eth0.10 becomes eth0/10. */
+static struct sysctl_name sysctl_name(const char *interface)
+{
+    struct sysctl_name ret;
+
+    (void)snprintf(ret.text, sizeof(ret.text), "%s", interface);
+    for (char *dot = strchr(ret.text, '.'); dot != nullptr; dot = strchr(dot, '.'))
+        *dot = '/';
+    return ret;
+}
+
+/* Returns the effective value, the larger of the interface's and "all"; -1 if unreadable. */
+static long read_sysctl(const struct doctor *doctor, const char *interface, const char *name)
+{
+    const long own = doctor_read_number(doctor, IPV4_CONF, interface, name);
+    const long all = doctor_read_number(doctor, IPV4_CONF, "all", name);
+
+    return own > all ? own : all;
+}
+
+bool doctor_is_silent_copy(const struct doctor *doctor, const struct kernel_address *address)
+{
+    const struct kernel_link *there = host_find_link(&doctor->host, address->ifindex);
+    const struct conf_vip *vip =
+        there != nullptr ? conf_find_vip(&doctor->conf, &address->address, there->name) : nullptr;
+    unsigned index = 0;
+
+    if (vip == nullptr)
+        return false;
+    while (
+        !conf_address_equal(&doctor->conf.addresses[vip->address_first + index], &address->address))
+        index++;
+    const char *name = doctor_address_interface(doctor, vip, index);
+    const struct kernel_link *here =
+        name[0] == '\0' ? nullptr : host_find_link_named(&doctor->host, name);
+    return here != there &&
+           kernel_copy_is_silent(&(struct kernel_copy){
+               .family = address->address.family,
+               .scope = address->scope,
+               .interface = there->name,
+               .kind = there->kind,
+               .up = there->up,
+               .isolated = there->isolated,
+               .is_routed = here != nullptr && !here->ethernet,
+               .is_assigned = conf_is_routed(name) && conf_is_in_cloud(&doctor->conf, vip),
+               .arp_ignore =
+                   read_sysctl(doctor, here != nullptr ? here->name : "all", "arp_ignore")});
+}
+
+/* Adds a finding if there was no VIP of that family with a known interface to check. */
+static void say_if_unchecked(const struct doctor *doctor, uint8_t family, struct doctor_line *line)
+{
+    if (line->detail[0] != '\0')
+        return;
+    if (!doctor_has_family(doctor, family))
+        doctor_say(line, DOCTOR_OK, "no VIP is an %s address", family == AF_INET ? "IPv4" : "IPv6");
+    else
+        doctor_say(line, DOCTOR_SKIP, "no VIP's interface is known");
+}
+
+/* Returns whether each VIP of the interface is in one of that interface's connected networks. */
+static bool all_vips_are_on_link(const struct doctor *doctor, const char *interface)
+{
+    const struct host *host = &doctor->host;
+    const struct kernel_link *link = host_find_link_named(host, interface);
+
+    EACH_CONF_VIP (vip, doctor) {
+        const unsigned routed = local_find_interface(&doctor->conf.addresses[vip->address_first],
+                                                     host->routes, host->route_count);
+
+        if (strcmp(doctor_vip_interface(doctor, vip), interface) == 0 &&
+            (link == nullptr || routed != link->ifindex))
+            return false;
+    }
+    return true;
+}
+
+/* Returns whether a VIP on this interface has, or would get, scope host. */
+static bool has_scope_host(const struct doctor *doctor, const char *interface)
+{
+    const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
+
+    EACH_HOST_ADDRESS (address, doctor)
+        if (link != nullptr && address->ifindex == link->ifindex &&
+            address->scope == RT_SCOPE_HOST &&
+            doctor_find_vip(doctor, &address->address) != nullptr)
+            return true;
+    return !doctor_has_own_ipv4(doctor, interface);
+}
+
+/* If the interface is lo, adds an "ok" finding and returns true. No client packets arrive on lo, so
+ * its settings do not matter. */
+static bool say_routed(const char *interface, struct doctor_line *line)
+{
+    if (!conf_is_routed(interface))
+        return false;
+    doctor_say(line, DOCTOR_OK, "any value works for a routed VIP");
+    return true;
+}
+
+/* See arp_ignore() in net/ipv4/arp.c: 3 ignores addresses with scope host, and 2 requires the
+ * sender and the VIP to share a network of the interface. */
+static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
+                             struct doctor_line *line)
+{
+    const long value = read_sysctl(doctor, interface, "arp_ignore");
+
+    if (say_routed(interface, line))
+        return;
+    if (value < 0) {
+        doctor_say(line, DOCTOR_SKIP, "cannot read arp_ignore of %s", interface);
+    } else if (value >= 8 || (value == 3 && has_scope_host(doctor, interface)) ||
+               (value == 2 && !all_vips_are_on_link(doctor, interface))) {
+        doctor_say(line, DOCTOR_FAIL,
+                   "arp_ignore of %s is %ld, so this host does not answer ARP requests for a VIP",
+                   interface, value);
+        doctor_remedy(line,
+                      "Run 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
+                      "net.ipv4.conf.all.arp_ignore=0', and correct the setting in /etc/sysctl.d",
+                      sysctl_name(interface).text);
+    } else {
+        doctor_say(line, DOCTOR_OK, "%ld on %s: ARP requests for a VIP are answered", value,
+                   interface);
+    }
+    if (read_sysctl(doctor, interface, "drop_gratuitous_arp") > 0) {
+        doctor_say(line, DOCTOR_WARN,
+                   "drop_gratuitous_arp is on for %s, so after a failover this host keeps sending "
+                   "to the former holder",
+                   interface);
+        doctor_remedy(line,
+                      "Run 'sysctl -w net.ipv4.conf.%s.drop_gratuitous_arp=0 "
+                      "net.ipv4.conf.all.drop_gratuitous_arp=0'",
+                      sysctl_name(interface).text);
+    }
+}
+
+/* Returns a VIP on `interface` that lies in the network of `route`, if that route uses another
+ * interface. Otherwise returns nullptr. */
+static const struct conf_vip *find_vip_in_network(const struct doctor *doctor,
+                                                  const char *interface,
+                                                  const struct local_route *route)
+{
+    const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
+
+    EACH_CONF_VIP (vip, doctor) {
+        if (strcmp(doctor_vip_interface(doctor, vip), interface) != 0 || link == nullptr ||
+            link->ifindex == route->ifindex)
+            continue;
+        EACH_VIP_ADDRESS (address, doctor, vip)
+            if (local_find_route(address, route, 1) != nullptr)
+                return vip;
+    }
+    return nullptr;
+}
+
+/* By default Linux answers ARP on each interface for all of the host's addresses. The other nodes
+ * allow for that, but clients may end up on the slower interface. */
+static void visit_neighbours(const struct doctor *doctor, const char *interface,
+                             struct doctor_line *line)
+{
+    for (size_t i = 0; i < doctor->host.route_count; i++) {
+        const struct local_route *route = &doctor->host.routes[i];
+        const struct conf_vip *vip = find_vip_in_network(doctor, interface, route);
+        const struct kernel_link *other = host_find_link(&doctor->host, route->ifindex);
+
+        if (route->network.family != AF_INET || vip == nullptr || other == nullptr ||
+            !other->ethernet || read_sysctl(doctor, other->name, "arp_ignore") != 0)
+            continue;
+        doctor_say(line, DOCTOR_OK,
+                   "%s also answers for VIP %s; 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
+                   "net.ipv4.conf.%s.arp_announce=2' would leave that to %s",
+                   other->name, vip->name, sysctl_name(other->name).text,
+                   sysctl_name(other->name).text, interface);
+    }
+}
+
+void doctor_arp_ignore(const struct doctor *doctor, struct doctor_line *line)
+{
+    doctor_each_interface(doctor, AF_INET, line, visit_arp_ignore);
+    doctor_each_interface(doctor, AF_INET, line, visit_neighbours);
+    say_if_unchecked(doctor, AF_INET, line);
+}
+
+/* Returns whether an IPv4 VIP is permanently configured on an interface where the host does not
+ * answer ARP for it. Addresses that vipgossip adds there have a lifetime, so they do not count. */
+static bool has_permanent_silent_address(const struct doctor *doctor)
+{
+    EACH_HOST_ADDRESS (address, doctor)
+        if (address->address.family == AF_INET && address->valid_s == UINT32_MAX &&
+            doctor_is_silent_copy(doctor, address))
+            return true;
+    return false;
+}
+
+static void visit_arp_announce(const struct doctor *doctor, const char *interface,
+                               struct doctor_line *line)
+{
+    const long value = read_sysctl(doctor, interface, "arp_announce");
+
+    if (value < 0) {
+        doctor_say(line, DOCTOR_SKIP, "cannot read arp_announce of %s", interface);
+    } else if (value < 2 && !conf_is_routed(interface) && has_permanent_silent_address(doctor)) {
+        doctor_say(line, DOCTOR_WARN,
+                   "arp_announce of %s is %ld and another interface has a VIP, so ARP requests "
+                   "from this standby may claim it",
+                   interface, value);
+        doctor_remedy(line, "Run 'sysctl -w net.ipv4.conf.all.arp_announce=2'");
+    } else {
+        doctor_say(line, DOCTOR_OK,
+                   "%ld on %s: any value works, because vipgossipd sends its own announcements",
+                   value, interface);
+    }
+}
+
+void doctor_arp_announce(const struct doctor *doctor, struct doctor_line *line)
+{
+    doctor_each_interface(doctor, AF_INET, line, visit_arp_announce);
+    say_if_unchecked(doctor, AF_INET, line);
+}
+
+/* rp_filter checks the route back to the sender, so it matters only if replies leave by another
+ * interface. */
+static void visit_rp_filter(const struct doctor *doctor, const char *interface,
+                            struct doctor_line *line)
+{
+    const long value = read_sysctl(doctor, interface, "rp_filter");
+    const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
+    const unsigned way_out = doctor->host.default_ifindex_ipv4;
+    const struct kernel_link *out = host_find_link(&doctor->host, way_out);
+
+    if (say_routed(interface, line))
+        return;
+    if (value < 0) {
+        doctor_say(line, DOCTOR_SKIP, "cannot read rp_filter of %s", interface);
+        return;
+    }
+    if (value != 1 || link == nullptr || out == nullptr || link->ifindex == way_out) {
+        doctor_say(line, DOCTOR_OK, "%ld on %s: VIP traffic is not dropped", value, interface);
+        return;
+    }
+    doctor_say(line, DOCTOR_WARN,
+               "rp_filter of %s is strict and the default route uses %s, so packets from remote "
+               "clients on %s are dropped",
+               interface, out->name, interface);
+    doctor_remedy(line, "Run 'sysctl -w net.ipv4.conf.%s.rp_filter=2'",
+                  sysctl_name(interface).text);
+}
+
+void doctor_rp_filter(const struct doctor *doctor, struct doctor_line *line)
+{
+    doctor_each_interface(doctor, AF_INET, line, visit_rp_filter);
+    say_if_unchecked(doctor, AF_INET, line);
+}
+
+void doctor_nonlocal_bind(const struct doctor *doctor, struct doctor_line *line)
+{
+    const bool ipv6 = !doctor_has_family(doctor, AF_INET) && doctor_has_family(doctor, AF_INET6);
+    const char *family = ipv6 ? "ipv6" : "ipv4";
+    const long value = doctor_read_number(doctor, "/proc/sys/net/%s/ip_nonlocal_bind", family);
+
+    if (value < 0)
+        doctor_say(line, DOCTOR_SKIP, "cannot read net.%s.ip_nonlocal_bind", family);
+    else if (value == 0)
+        doctor_say(line, DOCTOR_OK,
+                   "0: fine for services on 0.0.0.0; those that bind to the VIP need 'sysctl -w "
+                   "net.%s.ip_nonlocal_bind=1'",
+                   family);
+    else
+        doctor_say(line, DOCTOR_OK, "%ld: services can bind to the VIP on a standby", value);
+}
+
+void doctor_promote_secondaries(const struct doctor *, struct doctor_line *line)
+{
+    doctor_say(line, DOCTOR_OK,
+               "does not matter: a VIP is added as a /32, so it is never a secondary address");
+}
+
+static void visit_ipv6(const struct doctor *doctor, const char *interface, struct doctor_line *line)
+{
+    const long disabled =
+        doctor_read_number(doctor, "/proc/sys/net/ipv6/conf/%s/disable_ipv6", interface);
+
+    if (disabled == 0) {
+        doctor_say(line, DOCTOR_OK, "IPv6 is enabled on %s", interface);
+        return;
+    }
+    doctor_say(line, DOCTOR_FAIL, "IPv6 is disabled on %s, so the VIP cannot be added", interface);
+    doctor_remedy(line, "Run 'sysctl -w net.ipv6.conf.%s.disable_ipv6=0'",
+                  sysctl_name(interface).text);
+}
+
+void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)
+{
+    doctor_each_interface(doctor, AF_INET6, line, visit_ipv6);
+    say_if_unchecked(doctor, AF_INET6, line);
+}
+
+/* Parses a line such as "TCP  0A4D0064:0050 rr" or "TCP  [2001:0db8:...:0064]:0050 rr". */
+static bool parse_service(const char *text, struct conf_address *ret)
+{
+    char ipv6[INET6_ADDRSTRLEN];
+    const char *end = text + 4;
+    uint64_t ipv4;
+
+    if (strncmp(text, "TCP ", 4) != 0 && strncmp(text, "UDP ", 4) != 0)
+        return false;
+    if (sscanf(text + 4, " [%45[0-9a-f:]", ipv6) == 1) {
+        *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
+        return inet_pton(AF_INET6, ipv6, ret->bytes) == 1;
+    }
+    (void)number_next(&end, 16, &ipv4);
+    *ret = (struct conf_address){.family = AF_INET, .prefix = 32};
+    for (unsigned i = 0; i < 4; i++)
+        ret->bytes[i] = (uint8_t)(ipv4 >> (24 - 8 * i));
+    return *end == ':';
+}
+
+bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip *vip)
+{
+    char table[DOCTOR_FILE_MAX];
+
+    (void)doctor_read(doctor, table, sizeof(table), "/proc/net/ip_vs");
+    for (const char *at = strchr(table, '\n'); at != nullptr; at = strchr(at + 1, '\n')) {
+        struct conf_address address;
+
+        if (parse_service(at + 1, &address) && doctor_find_vip(doctor, &address) == vip)
+            return true;
+    }
+    return false;
+}
+
+void doctor_ip_vs(const struct doctor *doctor, struct doctor_line *line)
+{
+    const bool loaded =
+        doctor_exists(doctor, "/sys/module/ip_vs") || doctor_exists(doctor, "/proc/net/ip_vs");
+    const struct conf_vip *vip = nullptr;
+
+    for (unsigned i = 0; i < doctor->conf.vip_count && vip == nullptr; i++)
+        if (doctor_has_ipvs_service(doctor, &doctor->conf.vips[i]))
+            vip = &doctor->conf.vips[i];
+    if (vip != nullptr && doctor_find_process(doctor, "keepalived") != 0 &&
+        doctor_keepalived_only_balances(doctor)) {
+        doctor_say(line, DOCTOR_OK, "keepalived balances the load of VIP %s", vip->name);
+    } else if (vip != nullptr) {
+        doctor_say(line, DOCTOR_WARN, "VIP %s has an IPVS service, which vipgossip does not manage",
+                   vip->name);
+        doctor_remedy(line, "If it is left over from keepalived, list it with 'ipvsadm -L -n' and "
+                            "remove it with 'ipvsadm -D'");
+    } else {
+        doctor_say(line, DOCTOR_OK, "%s; vipgossip does not need it",
+                   loaded ? "loaded" : "not loaded");
+    }
+}

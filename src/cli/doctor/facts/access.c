@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: MIT
+/*
+ * Finds out which files the daemon, or a script's user, may access. The doctor usually runs as
+ * root; they do not.
+ */
+#include "facts/model.h"
+
+#include "launch/privilege.h"
+#include "script/script.h"
+
+#include <glob.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+/* In ascending precedence. LXC, for one, turns the sandbox of all services off with a drop-in. */
+#define DROP_INS \
+    "{/lib,/usr/lib,/usr/local/lib,/run,/etc}/systemd/system/{,vipgossipd.}service.d/*.conf"
+#define VALUE_MAX 64
+
+/* --- the unit --- */
+
+/* Copies the value of a setting of vipgossipd.service, or "". Of the drop-ins that have the
+ * setting, the one whose name sorts last decides. */
+static void read_setting(const struct doctor *doctor, const char *key, char ret[static VALUE_MAX])
+{
+    char text[DOCTOR_FILE_MAX];
+    const char *deciding = "";
+    glob_t found = {};
+
+    ret[0] = '\0';
+    if (doctor->status->container || !doctor_read_unit(doctor, text, sizeof(text)))
+        return;
+    (void)doctor_find_value(text, key, ret, VALUE_MAX);
+    (void)glob(doctor_locate(doctor, DROP_INS).text, GLOB_BRACE, nullptr, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        const char *path = found.gl_pathv[i] + strlen(doctor->root);
+
+        if (strcmp(basename(path), deciding) >= 0 &&
+            doctor_read(doctor, text, sizeof(text), "%s", path) &&
+            doctor_find_value(text, key, ret, VALUE_MAX))
+            deciding = basename(path);
+    }
+    globfree(&found);
+}
+
+static bool has_setting(const struct doctor *doctor, const char *key)
+{
+    char value[VALUE_MAX];
+
+    read_setting(doctor, key, value);
+    return value[0] != '\0';
+}
+
+static bool find_user(const struct doctor *doctor, const char *name, struct passwd *ret)
+{
+    FILE *file = fopen(doctor_locate(doctor, "/etc/passwd").text, "re");
+    const struct passwd *entry;
+
+    if (file == nullptr)
+        return false;
+    do {
+        entry = fgetpwent(file);
+    } while (entry != nullptr && strcmp(entry->pw_name, name) != 0);
+    if (entry != nullptr)
+        *ret = *entry;
+    (void)fclose(file);
+    return entry != nullptr;
+}
+
+bool doctor_unit_user(const struct doctor *doctor, struct passwd *ret)
+{
+    char name[VALUE_MAX];
+
+    read_setting(doctor, "User", name);
+    return name[0] != '\0' && find_user(doctor, name, ret) && ret->pw_uid != 0;
+}
+
+bool doctor_checker_user(const struct doctor *doctor, struct passwd *ret)
+{
+    if (has_setting(doctor, "SupplementaryGroups"))
+        return false;
+    if (has_setting(doctor, "User"))
+        return doctor_unit_user(doctor, ret);
+    if (doctor->lacks_root)
+        return false;
+    /* A container may lack the capabilities to switch users. The image has no such user, and runs
+     * programs as root without capabilities. */
+    if (find_user(doctor, DOCTOR_UNIT_USER, ret))
+        return !doctor->status->container;
+    return doctor->status->container && find_user(doctor, "root", ret);
+}
+
+static bool is_in_hidden_directory(const struct doctor *doctor, const char *path,
+                                   char why[static DOCTOR_WHY_MAX])
+{
+    const char *setting = script_find_hiding_setting(path);
+    char value[VALUE_MAX];
+
+    /* A bind mount may bring the file back. */
+    if (setting == nullptr || has_setting(doctor, "BindPaths") ||
+        has_setting(doctor, "BindReadOnlyPaths"))
+        return false;
+    read_setting(doctor, setting, value);
+    (void)snprintf(why, DOCTOR_WHY_MAX, "%s= of vipgossipd.service hides it", setting);
+    return doctor_is_yes(value) || strcmp(value, "tmpfs") == 0;
+}
+
+bool doctor_is_hidden_by_unit(const struct doctor *doctor, const char *path,
+                              char why[static DOCTOR_WHY_MAX])
+{
+    char target[PATH_MAX];
+
+    return is_in_hidden_directory(doctor, path, why) ||
+           (realpath(path, target) != nullptr && is_in_hidden_directory(doctor, target, why));
+}
+
+/* --- permissions --- */
+
+bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit)
+{
+    struct stat status;
+
+    if (stat(path, &status) < 0 || file_mode_allows(&status, user, bit))
+        return false;
+    /* With an ACL, the group bits are the most that any of its entries grants. */
+    return (status.st_mode & (bit << 3)) == 0 ||
+           (getxattr(path, "system.posix_acl_access", nullptr, 0) < 0 &&
+            !privilege_is_member(user, status.st_gid, true));
+}
+
+static bool has_closed_parent(const char *path, const struct passwd *user,
+                              char why[static DOCTOR_WHY_MAX])
+{
+    char parent[PATH_MAX];
+
+    for (const char *slash = strchr(path + 1, '/'); slash != nullptr;
+         slash = strchr(slash + 1, '/')) {
+        (void)snprintf(parent, sizeof(parent), "%.*s", (int)(slash - path), path);
+        if (doctor_is_denied(parent, user, X_OK)) {
+            (void)snprintf(why, DOCTOR_WHY_MAX, "%.100s is not accessible to user %.32s", parent,
+                           user->pw_name);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool doctor_is_closed(const char *path, const struct passwd *user, char why[static DOCTOR_WHY_MAX])
+{
+    char target[PATH_MAX];
+
+    return has_closed_parent(path, user, why) ||
+           (realpath(path, target) != nullptr && has_closed_parent(target, user, why));
+}
+
+const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
+                              char why[static DOCTOR_WHY_MAX])
+{
+    struct passwd user;
+
+    if (!doctor_unit_user(doctor, &user))
+        return nullptr;
+    return doctor_is_hidden_by_unit(doctor, path, why) || doctor_is_closed(path, &user, why)
+               ? why
+               : nullptr;
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: MIT
+/* The doctor's check of systemd units follow a VIP. */
+#include "fixture.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#define RULES "/etc/polkit-1/rules.d/50-vipgossip.rules"
+
+/* The VIP has these units; vipgossipd runs as a user, and polkit is there. */
+static struct patient *follow(void **state, const char *words, size_t size, uint8_t count)
+{
+    struct patient *patient = *state;
+
+    memcpy(patient->doctor.conf.words, words, size);
+    patient->doctor.conf.vips[0].services = (struct conf_words){.first = 0, .count = count};
+    lay(patient, "/run/systemd/system/x", "");
+    lay(patient, "/etc/passwd", "root:x:0:0::/:/bin/sh\nvipgossip:x:990:990::/:/bin/sh\n");
+    lay(patient, "/usr/lib/systemd/system/vipgossipd.service", "[Service]\nUser=vipgossip\n");
+    lay(patient, "/usr/lib/polkit-1/polkitd", "");
+    lay(patient, "/usr/lib/systemd/system/a.service", "[Service]\n");
+    return patient;
+}
+
+#define FOLLOW(words, count) follow(state, words, sizeof(words), count)
+
+static void lay_link(const struct patient *patient, const char *path, const char *target)
+{
+    char whole[256];
+
+    lay(patient, path, "");
+    (void)snprintf(whole, sizeof(whole), "%s%s", patient->root, path);
+    assert_int_equal(unlink(whole), 0);
+    assert_int_equal(symlink(target, whole), 0);
+}
+
+/* Lays a systemctl that shows these properties, and fails any other command. */
+static void lay_systemctl(const struct patient *patient, const char *properties)
+{
+    char text[256];
+
+    (void)snprintf(text, sizeof(text), "#!/bin/sh\n[ $1 = show ] && echo '%s'\n", properties);
+    lay(patient, "/usr/bin/systemctl", text);
+    (void)snprintf(text, sizeof(text), "%s/usr/bin/systemctl", patient->root);
+    assert_int_equal(chmod(text, 0755), 0);
+}
+
+#define STANDBY   "\"state\": \"standby\", \"holder\": \"two\", \"service\": {}"
+#define HOLDING   "\"state\": \"holding\", \"holder\": \"one\", \"service\": {}"
+#define WEB(keys) "{\"node\": \"one\", \"vips\": [{\"name\": \"web\", " keys "}]}"
+
+static void test_without_units_there_is_nothing_to_ask_of_systemd(void **state)
+{
+    expect(*state, doctor_units, DOCTOR_OK, "0 units follow a VIP", "");
+}
+
+static void test_units_need_a_systemd_on_this_host(void **state)
+{
+    const struct patient *patient = FOLLOW("a.service", 1);
+    char from[128];
+    char to[128];
+
+    (void)snprintf(from, sizeof(from), "%s/run/systemd", patient->root);
+    (void)snprintf(to, sizeof(to), "%s/run/other", patient->root);
+    assert_int_equal(rename(from, to), 0);
+    expect(patient, doctor_units, DOCTOR_FAIL, "needs systemd", "on a host with systemd");
+}
+
+static void test_a_unit_is_installed_not_masked_and_left_to_the_vip(void **state)
+{
+    const struct patient *patient = FOLLOW("b@1.service", 1);
+
+    lay(patient, RULES, "b@1.service");
+    expect(patient, doctor_units, DOCTOR_FAIL, "b@1.service is not installed", "correct 'service'");
+    lay(patient, "/etc/systemd/system/b@.service", "[Service]\n");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit follows a VIP", "");
+    lay(patient, "/etc/systemd/system/multi-user.target.wants/b@1.service", "");
+    expect(patient, doctor_units, DOCTOR_WARN, "is enabled", "systemctl disable b@1.service");
+    lay_link(patient, "/etc/systemd/system/b@1.service", "/dev/null");
+    expect(patient, doctor_units, DOCTOR_FAIL, "b@1.service is masked", "systemctl unmask");
+}
+
+static void test_polkit_has_to_know_a_rule_unless_the_daemon_has_started_them(void **state)
+{
+    struct patient *patient = FOLLOW("a.service\0b.service", 2);
+
+    lay(patient, "/usr/lib/systemd/system/b.service", "[Service]\n");
+    expect(patient, doctor_units, DOCTOR_FAIL, "lets vipgossipd start and stop \"a.service\", \"b",
+           "[\"a.service\", \"b.service\"].indexOf(action.lookup(\"unit\"))");
+    lay(patient, RULES, "[\"a.service\"]");
+    expect(patient, doctor_units, DOCTOR_FAIL, "stop \"b.service\"", "[\"b.service\"].indexOf");
+    answer(patient, "{\"vips\": [{\"name\": \"web\", \"service\": {\"state\": \"started\"}}]}");
+    expect(patient, doctor_units, DOCTOR_OK, "2 units follow a VIP", "");
+    answer(patient, "{\"vips\": [{\"name\": \"web\", \"service\": {\"state\": \"failed\"}}]}");
+    lay(patient, RULES, "[\"a.service\", \"b.service\"]");
+    expect(patient, doctor_units, DOCTOR_OK, "2 units follow a VIP", "");
+}
+
+static void test_polkit_is_asked_about_the_unit_behind_an_alias(void **state)
+{
+    const struct patient *patient = FOLLOW("alias.service", 1);
+
+    lay_link(patient, "/etc/systemd/system/alias.service", "/lib/systemd/system/a.service");
+    lay(patient, "/lib/systemd/system/a.service", "[Service]\n");
+    lay(patient, RULES, "[\"alias.service\"]");
+    expect(patient, doctor_units, DOCTOR_FAIL, "\"a.service\"", "[\"a.service\"].indexOf");
+}
+
+static void test_without_polkit_only_root_can_start_units(void **state)
+{
+    const struct patient *patient = FOLLOW("a.service", 1);
+    char path[128];
+
+    (void)snprintf(path, sizeof(path), "%s/usr/lib/polkit-1/polkitd", patient->root);
+    assert_int_equal(unlink(path), 0);
+    expect(patient, doctor_units, DOCTOR_FAIL, "polkit is not installed", "apt install polkitd");
+    lay(patient, "/usr/lib/systemd/system/vipgossipd.service", "[Service]\nUser=root\n");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+}
+
+static void test_a_generated_unit_is_installed(void **state)
+{
+    const struct patient *patient = FOLLOW("mnt.mount", 1);
+
+    lay(patient, RULES, "mnt.mount");
+    lay(patient, "/run/systemd/generator/mnt.mount", "[Mount]\n");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+}
+
+static void test_polkit_0_105_fails_even_with_a_rule(void **state)
+{
+    const struct patient *patient = FOLLOW("a.service", 1);
+    char path[128];
+
+    (void)snprintf(path, sizeof(path), "%s/usr/lib/polkit-1/polkitd", patient->root);
+    assert_int_equal(unlink(path), 0);
+    lay(patient, "/usr/libexec/polkitd", "");
+    lay(patient, "/etc/polkit-1/localauthority.conf.d/50-localauthority.conf", "");
+    lay(patient, RULES, "a.service");
+    expect(patient, doctor_units, DOCTOR_FAIL, "polkit 0.105", "notify sections");
+}
+
+static void test_a_unit_that_runs_on_a_standby_is_named(void **state)
+{
+    struct patient *patient = FOLLOW("a.service", 1);
+
+    lay(patient, RULES, "a.service");
+    answer(patient, WEB(STANDBY));
+    lay_systemctl(patient, "ActiveState=active\nJob=");
+    expect(patient, doctor_units, DOCTOR_WARN,
+           "a.service is running on this standby, although two holds VIP web",
+           "'systemctl stop a.service'");
+    lay_systemctl(patient, "ActiveState=active\nJob=7");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+    lay_systemctl(patient, "ActiveState=inactive\nJob=");
+    expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+}
+
+static void test_no_stop_is_advised_for_a_unit_that_may_serve_clients(void **state)
+{
+    static const char *const answers[] = {
+        "{}",
+        WEB(HOLDING),
+        WEB(STANDBY ", \"taken_on\": [\"one\"]"),
+        WEB(STANDBY ", \"kept_connections\": {\"here\": 1}"),
+        WEB("\"state\": \"standby\", \"service\": {}"),
+        WEB("\"state\": \"standby\", \"holder\": \"two\""), /* `service` awaits a reload */
+    };
+    struct patient *patient = FOLLOW("a.service", 1);
+
+    lay(patient, RULES, "a.service");
+    lay_systemctl(patient, "ActiveState=active");
+    for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
+        answer(patient, answers[i]);
+        expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+    }
+}
+
+static void test_a_shared_unit_may_run_on_the_holder_of_either_vip(void **state)
+{
+    struct patient *patient = FOLLOW("a.service", 1);
+    struct conf *conf = &patient->doctor.conf;
+
+    conf->vips[conf->vip_count++] = (struct conf_vip){.name = "mail", .services = {.count = 1}};
+    lay(patient, RULES, "a.service");
+    lay_systemctl(patient, "ActiveState=active");
+    answer(patient, WEB(STANDBY "}, {\"name\": \"mail\", " HOLDING));
+    expect(patient, doctor_units, DOCTOR_OK, "2 units", "");
+    answer(patient, WEB(STANDBY "}, {\"name\": \"mail\", " STANDBY));
+    expect(patient, doctor_units, DOCTOR_WARN, "is running", "systemctl stop");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CHECKED(test_without_units_there_is_nothing_to_ask_of_systemd),
+        CHECKED(test_units_need_a_systemd_on_this_host),
+        CHECKED(test_a_unit_is_installed_not_masked_and_left_to_the_vip),
+        CHECKED(test_polkit_has_to_know_a_rule_unless_the_daemon_has_started_them),
+        CHECKED(test_polkit_is_asked_about_the_unit_behind_an_alias),
+        CHECKED(test_a_generated_unit_is_installed),
+        CHECKED(test_polkit_0_105_fails_even_with_a_rule),
+        CHECKED(test_without_polkit_only_root_can_start_units),
+        CHECKED(test_a_unit_that_runs_on_a_standby_is_named),
+        CHECKED(test_no_stop_is_advised_for_a_unit_that_may_serve_clients),
+        CHECKED(test_a_shared_unit_may_run_on_the_holder_of_either_vip),
+    };
+
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
+}

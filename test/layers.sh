@@ -9,9 +9,10 @@
 #
 # The map must list each module once, under its folder; "./" is the folder of that source, and needs
 # no heading. A module may call only those below it. A line "ONE/ and OTHER/ never call each
-# other." forbids the calls between two folders. With --own-headers, each function must also be
-# declared in the header that has the name of its module, or else in SHARED.h. The entry point of a
-# subcommand is declared in subcommands.h.
+# other." forbids the calls between two folders, and "The modules of ONE/ never call each other."
+# those within one. With --own-headers, each function must also be declared in the header that has
+# the name of its module, or else in SHARED.h. The entry point of a subcommand is declared in
+# subcommands.h.
 #
 # Usage: layers.sh libvg_core.a src/core/core.c [--own-headers [SHARED]]
 set -eu
@@ -30,6 +31,7 @@ listed() {
          /^ \*\// { exit }
          in_map && /^ \* [^ ]*\/:/ { folder = $2; sub(/:$/, "", folder) }
          in_map && /^ \* [^ ]* and [^ ]* never call each other/ { print "apart", $2, $4 }
+         in_map && /^ \* The modules of [^ ]* never call each other/ { print "apart", $5, $5 }
          in_map && /^ \*   [^ ]/ { print "listed", $2, folder }' "$map"
 }
 

@@ -16,7 +16,6 @@ TOOL, INTEGRATION = ROOT / "test/tool", ROOT / "integration"
 # The folders without unit tests, and the files of integration/ that test them.
 CLUSTERS = {
     "cli/cloud": "routed/test_cloud.py",
-    "cli/doctor/programs": "hooks/test_scripts_that_cannot_run.py",
     "cli/migrate": "keepalived/test_migrate.py",
     "cli/scripts": "hooks/test_scripts_service.py",
     "cli/serve/page": "page/test_page.py",
@@ -26,6 +25,11 @@ CLUSTERS = {
     "lib/script": "hooks/test_scripts_service.py",
     "lib/tls": "checks/test_check_dns_tls.py",
 }
+# The same for single modules.
+MODULES = dict.fromkeys(
+    (SOURCES / f"cli/doctor/{name}.c" for name in
+     ("facts/runnable", "facts/shebang", "findings/commands", "findings/runnable_remedy")),
+    "hooks/test_scripts_that_cannot_run.py")
 
 
 def tests_of(path):
@@ -33,10 +37,12 @@ def tests_of(path):
     base = UNITS if path.is_relative_to(UNITS) else SOURCES
     if not path.exists() or not path.is_relative_to(base):
         return []
+    if path in MODULES:
+        return [INTEGRATION / MODULES[path]]
     below = (path if path.is_dir() else path.parent).relative_to(base)
     folder = str(below).partition("/include")[0]
-    # The parts of a process, and of these two libraries, are also tested through the whole.
-    if folder.startswith(("daemon/", "lib/conf/", "cli/import/")):
+    # The parts of a process, and of these libraries, are also tested through the whole.
+    if folder.startswith(("daemon/", "lib/conf/", "cli/doctor/", "cli/import/")):
         folder = "/".join(below.parts[:2])
     units = [one for one in (UNITS / folder).rglob("*.c") if not one.with_suffix(".h").exists()]
     if not units and folder in CLUSTERS:

@@ -1,28 +1,99 @@
 // SPDX-License-Identifier: MIT
 /*
- * `vipgossip doctor`: checks everything that a VIP needs, with or without a running daemon, and
+ * `vipgossip doctor` checks everything that a VIP needs, with or without a running daemon, and
  * prints a remedy for each problem. It changes nothing.
  *
- * It first gathers the configuration, the host's state, the daemon's status and the results of its
- * network probes. Then it runs each check in the table below.
+ * The modules of the doctor, by part. Each calls only those below it, which test/layers.sh checks.
+ * The modules of checks/ never call each other.
+ *
+ * ./: runs the checks
+ *   command          the table of checks, and the report
+ *   gather           collects the facts before any check runs
+ *
+ * checks/: one module for each subject, with the names of its checks
+ *   cloud            cloud
+ *   configuration    configuration, key, node, state_dir
+ *   conflict         address, rivals, duplicate, vrrp
+ *   connections      connections
+ *   daemon           service, daemon, agreement
+ *   firewall         firewall
+ *   groups           groups
+ *   health           checks, targets
+ *   interface        interface, mtu
+ *   kernel           kernel, conntrack, ip_vs, clock
+ *   manager          manager
+ *   peers            members, peers, reachable
+ *   privileges       capabilities, limits
+ *   programs         programs
+ *   route            route
+ *   servers          servers
+ *   sysctl           arp_ignore, arp_announce, rp_filter, ip_nonlocal_bind, ipv6,
+ *                    promote_secondaries
+ *   udp              port, udp_source
+ *   units            units
+ *   virtual_mac      mac
+ *
+ * findings/: the wording that checks share
+ *   problems         lists the problems of the daemon's status under the checks
+ *   commands         the programs that would not run as configured, also for `vipgossip migrate`
+ *   runnable_remedy  the fixes for such a program
+ *   denial           why the daemon cannot use a file or a socket
+ *   remedy           remedies that depend on how this host runs its daemons
+ *   line             records the findings of one check
+ *
+ * facts/: finds things out, and has no wording; model.h holds what has been gathered
+ *   scan             probes the peers' ports and the VIPs; listens for VRRP
+ *   arp              ARP requests; proxy ARP and port security
+ *   ruleset          what firewall rules would do with a heartbeat
+ *   traffic          routes, IPVS, and the rules that preserve connections
+ *   runnable         whether a configured program would run
+ *   shebang          the interpreter that a script was written for
+ *   access           which files the daemon's user may use
+ *   keepalived       how keepalived is set up on this host
+ *   systemd          units, and what they wait for
+ *   processes        running programs, their sockets and capabilities
+ *   host             the interfaces and addresses of the VIPs
+ *   cluster          this node's role, and its peers
+ *   files            reads files below the root
  */
-#include "facts/model.h"
+#include "doctor/command.h"
+
+#include "checks/cloud.h"
+#include "checks/configuration.h"
+#include "checks/conflict.h"
+#include "checks/connections.h"
+#include "checks/daemon.h"
+#include "checks/firewall.h"
+#include "checks/groups.h"
+#include "checks/health.h"
+#include "checks/interface.h"
+#include "checks/kernel.h"
+#include "checks/manager.h"
+#include "checks/peers.h"
+#include "checks/privileges.h"
+#include "checks/programs.h"
+#include "checks/route.h"
+#include "checks/servers.h"
+#include "checks/sysctl.h"
+#include "checks/udp.h"
+#include "checks/units.h"
+#include "checks/virtual_mac.h"
 #include "common/array.h"
 #include "conf/environment.h"
-#include "doctor/command.h"
-#include "host/locate.h"
-#include "launch/reader.h"
+#include "facts/cluster.h"
+#include "facts/files.h"
+#include "findings/commands.h"
+#include "findings/line.h"
+#include "findings/problems.h"
+#include "gather.h"
 #include "shared/table.h"
 #include "text/buffer.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <sodium.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <sys/un.h>
-#include <unistd.h>
 
 enum needs {
     NEEDS_CONF = 1U << 0,
@@ -47,29 +118,34 @@ static const struct {
 } checks[] = {
     {"configuration", doctor_configuration, 0,
      "the configuration is valid, as with 'vipgossipd -t'"},
-    {"key", doctor_key, NEEDS_CONF, "the key exists, is valid and is private"},
+    {"key", doctor_key, NEEDS_CONF,
+     "the key exists and is valid; the unit's user can read it, and others cannot"},
     {"node", doctor_node, NEEDS_CONF | NEEDS_HOST | USES_STATUS | EXPLAINS_STATUS,
      "this host's addresses identify one node"},
     {"state_dir", doctor_state_dir, NEEDS_CONF, "the drain state can be stored"},
     {"programs", doctor_programs, NEEDS_CONF,
-     "all programs can run as configured, and checks can use their sockets"},
+     "the checks' programs, the notify scripts and the hook would run as configured, and the "
+     "checks can use their sockets; no program is started"},
     {"groups", doctor_groups, NEEDS_CONF, "the daemon's user is in no group that it does not need"},
     {"units", doctor_units, NEEDS_CONF,
      "the VIPs' services can be started, and do not run on a standby"},
     {"checks", doctor_checks, NEEDS_DAEMON | EXPLAINS_STATUS, "this node's health checks pass"},
-    {"targets", doctor_targets, NEEDS_CONF, "no health check connects to its own VIP"},
+    {"targets", doctor_targets, NEEDS_CONF,
+     "no health check connects to its own VIP, by address or by name"},
     {"capabilities", doctor_capabilities, NEEDS_CONF | USES_STATUS,
      "CAP_NET_ADMIN and CAP_NET_RAW are available"},
-    {"limits", doctor_limits, NEEDS_CONF, "resource limits suffice (locked memory, open files)"},
+    {"limits", doctor_limits, NEEDS_CONF,
+     "the limits on locked memory, open files and real-time priority suffice"},
     {"kernel", doctor_kernel, 0, "the kernel supports address marks, Landlock and seccomp"},
     {"service", doctor_service, 0, "the unit starts at boot"},
-    {"daemon", doctor_daemon, 0, "the daemon is running, and its status is OK"},
+    {"daemon", doctor_daemon, 0,
+     "the daemon is running, and its status is OK; during a boot, what it waits for"},
     {"agreement", doctor_agreement, NEEDS_CONF | NEEDS_DAEMON,
      "all nodes and the files match the running configuration"},
     {"port", doctor_port, NEEDS_CONF | USES_STATUS | EXPLAINS_STATUS,
-     "no other program uses the UDP port"},
+     "all nodes use the same UDP port, and no other program uses it here"},
     {"interface", doctor_interface, NEEDS_LINK | EXPLAINS_STATUS,
-     "each VIP's interface exists, is up and has a carrier"},
+     "each VIP's interface exists, is up, has a carrier, and is not a port of a bridge or bond"},
     {"route", doctor_route, NEEDS_LINK,
      "each VIP is in a connected network, and no route bypasses that"},
     {"mtu", doctor_mtu, NEEDS_CONF | NEEDS_HOST | NEEDS_SELF, "heartbeats are not fragmented"},
@@ -77,34 +153,40 @@ static const struct {
      "no other program has added a VIP on this host"},
     {"rivals", doctor_other_daemons, NEEDS_CONF, "no keepalived or similar daemon manages a VIP"},
     {"manager", doctor_manager, NEEDS_LINK, "no network manager removes the VIPs"},
-    {"arp_ignore", doctor_arp_ignore, NEEDS_LINK, "this host replies to ARP requests for a VIP"},
+    {"arp_ignore", doctor_arp_ignore, NEEDS_LINK,
+     "this host replies to ARP requests for a VIP, and learns of a new holder"},
     {"arp_announce", doctor_arp_announce, NEEDS_LINK,
      "ARP requests do not use a VIP that another node holds"},
     {"rp_filter", doctor_rp_filter, NEEDS_LINK,
      "the reverse path filter does not drop VIP traffic"},
     {"ip_nonlocal_bind", doctor_nonlocal_bind, NEEDS_CONF,
      "whether services can bind to a VIP on a standby"},
-    {"udp_source", doctor_udp_source, NEEDS_LINK, "UDP services reply from the VIP"},
-    {"servers", doctor_servers, NEEDS_LINK, "dnsmasq and ntpd can serve on a VIP"},
+    {"udp_source", doctor_udp_source, NEEDS_LINK,
+     "UDP services on the wildcard address reply from the VIP; needs root and Linux 5.6"},
+    {"servers", doctor_servers, NEEDS_LINK,
+     "dnsmasq and ntpd need no other setting to serve on a VIP"},
     {"promote_secondaries", doctor_promote_secondaries, NEEDS_LINK,
      "informational: the setting has no effect on VIPs"},
     {"ipv6", doctor_ipv6, NEEDS_LINK, "IPv6 is enabled where a VIP needs it"},
-    {"ip_vs", doctor_ip_vs, NEEDS_CONF, "no IPVS service is left on a VIP"},
+    {"ip_vs", doctor_ip_vs, NEEDS_CONF,
+     "no IPVS service is on a VIP, unless a running keepalived only balances its load"},
     {"connections", doctor_connections, NEEDS_LINK,
      "connections can be kept across a planned move"},
     {"conntrack", doctor_conntrack, 0, "the connection tracking table is not full"},
     {"firewall", doctor_firewall, NEEDS_CONF | EXPLAINS_STATUS,
-     "this host's firewall allows heartbeats in and out"},
+     "this host's firewall allows heartbeats in and out; skipped if its rules cannot be read or "
+     "evaluated"},
     {"members", doctor_members, NEEDS_CONF | NEEDS_DAEMON,
      "other nodes are discovered, and none with the key is refused"},
     {"peers", doctor_peers, NEEDS_CONF | NEEDS_DAEMON,
      "heartbeats pass both ways between this node and each peer"},
     {"reachable", doctor_reachable, NEEDS_CONF | NEEDS_HOST | USES_STATUS | EXPLAINS_STATUS,
-     "each peer's UDP port is reachable"},
+     "no firewall rejects packets to a peer's UDP port, and a daemon listens there"},
     {"duplicate", doctor_duplicate, NEEDS_LINK,
-     "only the holder replies to ARP requests for a VIP"},
+     "only the holder replies to ARP requests for a VIP, and no host with proxy ARP does"},
     {"vrrp", doctor_vrrp, NEEDS_CONF | NEEDS_HOST, "no VRRP or CARP router advertises a VIP"},
-    {"mac", doctor_mac, NEEDS_LINK | USES_STATUS, "virtual MAC addresses can work here"},
+    {"mac", doctor_mac, NEEDS_LINK | USES_STATUS,
+     "virtual MAC addresses can work with this kernel, interface and hypervisor"},
     {"cloud", doctor_cloud, NEEDS_CONF | USES_STATUS, "no cloud network drops VIP traffic"},
     {"clock", doctor_clock, 0, "informational: clocks need not be synchronised"},
 };
@@ -132,129 +214,18 @@ void doctor_list_checks(FILE *out)
         wrap_item(out, layout, checks[i].name, checks[i].about);
 }
 
-/* Connects to the daemon's socket, and returns 0 or the errno. `ret_pid` receives the listening
- * process, or 0 if that is in another pid namespace. */
-static int try_socket(const char *path, long *ret_pid)
-{
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    struct ucred peer = {};
-    socklen_t size = sizeof(peer);
-    int result = 0;
-
-    *ret_pid = 0;
-    if (fd < 0 || strlen(path) >= sizeof(address.sun_path)) {
-        result = fd < 0 ? errno : ENAMETOOLONG;
-    } else {
-        memcpy(address.sun_path, path, strlen(path) + 1);
-        if (connect(fd, (const struct sockaddr *)&address, sizeof(address)) < 0)
-            result = errno;
-        else if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0)
-            *ret_pid = peer.pid;
-    }
-    if (fd >= 0)
-        (void)close(fd);
-    return result;
-}
-
-/* Chooses the configuration as vipgossipd does. Without -c or environment variables, the running
- * daemon's file is preferred to the default. The file is parsed in a child process, because the
- * parser may exit. */
-static void read_configuration(struct doctor *doctor, const char *given)
-{
-    const bool environment =
-        given != nullptr ? conf_environment_is_used() : conf_environment_is_source();
-    long pid;
-
-    if (environment && given != nullptr) {
-        (void)snprintf(doctor->conf_error.text, sizeof(doctor->conf_error.text),
-                       "-c cannot be combined with %s: use either a file or the environment",
-                       conf_environment_selector());
-        doctor->source = given;
-        return;
-    }
-    if (environment) {
-        doctor->source = "the environment";
-    } else {
-        doctor->file = given != nullptr ? given : CONF_FILE_DEFAULT;
-        if (given == nullptr && try_socket(doctor->socket, &pid) == 0 &&
-            doctor_find_file(doctor, pid, doctor->daemon_file, sizeof(doctor->daemon_file)))
-            doctor->file = doctor->daemon_file;
-        doctor->source = doctor->file;
-    }
-    doctor->has_conf = reader_read(doctor->file, nullptr, &doctor->conf, &doctor->conf_error) == 0;
-    if (doctor->has_conf && environment)
-        locate_adapt_conf(&doctor->conf);
-}
-
 bool doctor_find_configuration(const struct invocation *invocation,
                                char path[static DOCTOR_FILE_BYTES])
 {
-    const struct doctor doctor = {.root = ""};
-    long pid;
+    const struct doctor doctor = {.root = "", .socket = invocation->socket};
 
     if (conf_environment_is_used())
         return false;
     (void)snprintf(path, DOCTOR_FILE_BYTES, "%s",
                    invocation->config != nullptr ? invocation->config : CONF_FILE_DEFAULT);
-    if (invocation->config == nullptr && try_socket(invocation->socket, &pid) == 0)
-        (void)doctor_find_file(&doctor, pid, path, DOCTOR_FILE_BYTES);
+    if (invocation->config == nullptr)
+        (void)doctor_find_daemon_file(&doctor, path, DOCTOR_FILE_BYTES);
     return true;
-}
-
-/* Fetches the status. Keeps the previous one if there is no reply. */
-static void fetch_status(struct doctor *doctor)
-{
-    struct client_error error;
-    long pid;
-
-    doctor->socket_error = try_socket(doctor->socket, &pid);
-    struct snapshot *status =
-        doctor->socket_error == 0 ? snapshot_fetch(doctor->socket, &error) : nullptr;
-
-    if (status == nullptr)
-        return;
-    snapshot_check_files(status);
-    snapshot_free(doctor->status);
-    doctor->status = status;
-}
-
-static int find_self(const struct doctor *doctor)
-{
-    const char *name = snapshot_text_or(doctor->status->node, doctor->conf.self_name);
-
-    if (name[0] != '\0' || !doctor->has_host)
-        return conf_node_index(&doctor->conf, name);
-    const uint64_t nodes = host_find_nodes(&doctor->host, &doctor->conf);
-    return __builtin_popcountll(nodes) == 1 ? __builtin_ctzll(nodes) : -1;
-}
-
-static void gather_facts(struct doctor *doctor, const struct invocation *invocation)
-{
-    doctor->socket = invocation->socket;
-    doctor->lacks_root = geteuid() != 0;
-    read_configuration(doctor, invocation->config);
-    doctor->has_host = host_read(&doctor->host) == 0;
-    if (!invocation->socket_is_given && doctor->has_conf)
-        doctor->socket = doctor->conf.control_socket;
-    doctor_guess_deployment(doctor);
-    fetch_status(doctor);
-    doctor->self = -1;
-    if (doctor->has_conf && doctor->conf.is_open)
-        doctor_add_members(doctor);
-    if (!doctor->has_conf)
-        return;
-    doctor->self = find_self(doctor);
-    if (doctor->self >= 0)
-        conf_set_self(&doctor->conf, doctor->self);
-    if (doctor->has_host) {
-        doctor_try_preserve_rules(doctor);
-        doctor_find_detour(doctor);
-        doctor_scan_network(doctor);
-    }
-    /* The daemon has seen the replies to these probes too, so fetch its status again. */
-    if (doctor->status->is_known)
-        fetch_status(doctor);
 }
 
 /* Returns why a check cannot run, or nullptr. */
@@ -422,7 +393,7 @@ int doctor_command(const struct invocation *invocation)
     }
     doctor->root = "";
     doctor->status = status;
-    gather_facts(doctor, invocation);
+    doctor_gather(doctor, invocation);
     if ((invocation->flags & FLAG_JSON) == 0)
         doctor->status->footnote = &doctor->footnote;
     problems_judge(doctor->status, &doctor->problems);
@@ -465,7 +436,7 @@ bool doctor_accept_programs(const struct conf *conf, struct snapshot *status, FI
     doctor->conf = *conf;
     doctor->status = status;
     doctor->has_host = host_read(&doctor->host) == 0;
-    doctor->self = find_self(doctor);
+    doctor->self = doctor_find_self(doctor);
     const bool ret = doctor_say_commands(doctor, &line);
 
     host_deinit(&doctor->host);

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: MIT
-/* Checks the configuration, the keys, state_dir, and which node this host is. */
+#include "checks/configuration.h"
+
 #include "conf/key.h"
 #include "conf/notes.h"
-#include "facts/model.h"
+#include "facts/access.h"
+#include "facts/files.h"
+#include "facts/host.h"
+#include "findings/remedy.h"
 #include "launch/launch.h"
-#include "status/advice.h"
+#include "shared/file_mode.h"
 
 #include <ctype.h>
 #include <errno.h>
-#include <pwd.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks for other users of the VIPs: programs on this host, hosts that reply to ARP, and VRRP
- * routers. A host with proxy ARP is recognized by its replies for addresses that nobody has.
- */
-#include "facts/model.h"
+#include "checks/conflict.h"
 
 #include "common/array.h"
+#include "facts/arp.h"
+#include "facts/cluster.h"
+#include "facts/files.h"
+#include "facts/host.h"
+#include "facts/keepalived.h"
+#include "facts/processes.h"
+#include "facts/systemd.h"
+#include "findings/remedy.h"
 #include "import/daemons.h"
 
 #include <stdio.h>
@@ -212,75 +216,14 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-static bool is_configured(const void *arg, const struct conf_address *address)
-{
-    const struct doctor *doctor = arg;
-
-    return host_link_of(&doctor->host, address) != 0 ||
-           conf_has_vip_address(&doctor->conf, address) ||
-           conf_has_node_address(&doctor->conf, address);
-}
-
-/* Returns the MAC address of the foreign host that uses the VIP, or nullptr. */
-static const char *foreign_mac(const struct doctor *doctor, const struct conf_vip *vip)
-{
-    const struct snapshot_conflict *conflict = &snapshot_vip(doctor->status, vip->name)->conflict;
-
-    return conflict->is_known && conflict->node == nullptr ? conflict->mac : nullptr;
-}
-
-struct proxy_samples doctor_proxy_samples(const struct doctor *doctor,
-                                          const struct conf_address *vip)
-{
-    const struct local_route *route =
-        local_find_route(vip, doctor->host.routes, doctor->host.route_count);
-    struct proxy_samples ret = {};
-
-    /* A host with several VIPs in a row must not be taken for a proxy. */
-    if (route != nullptr)
-        proxy_add_distant(&ret, (struct proxy_network){route, is_configured, doctor}, vip, 16);
-    return ret;
-}
-
-const struct conf_address *doctor_proxy_choose(struct doctor *doctor)
-{
-    EACH_CONF_VIP (vip, doctor) {
-        EACH_VIP_ADDRESS (address, doctor, vip) {
-            if (address->family != AF_INET || foreign_mac(doctor, vip) == nullptr)
-                continue;
-            doctor->scan.unused = doctor_proxy_samples(doctor, address);
-            return address;
-        }
-    }
-    return nullptr;
-}
-
-void doctor_proxy_note(struct doctor_scan *scan, const struct conf_address *address,
-                       const uint8_t mac[static KERNEL_MAC_BYTES])
-{
-    const int spare = proxy_find(&scan->unused, address);
-
-    if (spare >= 0)
-        (void)conf_mac_text(mac, scan->unused_macs[spare]);
-}
-
-static bool is_proxy(const struct doctor_scan *scan, const char *mac)
-{
-    unsigned count = 0;
-
-    for (unsigned i = 0; i < scan->unused.count; i++)
-        count += strcmp(scan->unused_macs[i], mac) == 0;
-    return count >= PROXY_SUSPECT_SAMPLES;
-}
-
 /* Returns true, after reporting proxy ARP, if the foreign host replied for several unused
  * addresses. */
 static bool judge_proxy_arp(const struct doctor *doctor, struct doctor_line *line)
 {
     EACH_CONF_VIP (vip, doctor) {
-        const char *mac = foreign_mac(doctor, vip);
+        const char *mac = doctor_foreign_mac(doctor, vip);
 
-        if (mac == nullptr || !is_proxy(&doctor->scan, mac))
+        if (mac == nullptr || !doctor_is_proxy(&doctor->scan, mac))
             continue;
         doctor_say(line, DOCTOR_FAIL,
                    "%s answers for VIP %s and for unused addresses, so it has proxy ARP enabled",

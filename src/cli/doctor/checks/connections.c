@@ -1,33 +1,13 @@
 // SPDX-License-Identifier: MIT
-/* Checks whether this host can preserve TCP connections across a switchover. */
-#include "facts/model.h"
-
-#include "conns/trial.h"
+#include "checks/connections.h"
 
 #include "common/array.h"
+#include "facts/processes.h"
+#include "facts/traffic.h"
+#include "findings/remedy.h"
 
 #include <errno.h>
 #include <string.h>
-
-static bool preserves_connections(const struct doctor *doctor, const struct conf_vip *vip)
-{
-    return vip->keep_connections_ns != 0 && doctor_is_candidate(doctor, vip);
-}
-
-static bool is_on_loopback(const struct doctor *doctor, const struct conf_vip *vip)
-{
-    return strcmp(doctor_vip_interface(doctor, vip), "lo") == 0;
-}
-
-void doctor_try_preserve_rules(struct doctor *doctor)
-{
-    for (unsigned i = 0; i < doctor->conf.vip_count && doctor->preserve_rules_error == 0; i++) {
-        const struct conf_vip *vip = &doctor->conf.vips[i];
-
-        if (preserves_connections(doctor, vip) && !is_on_loopback(doctor, vip))
-            doctor->preserve_rules_error = -trial_check_rules(&doctor->conf, i);
-    }
-}
 
 static void judge_rules(const struct doctor *doctor, enum doctor_result severity,
                         struct doctor_line *line)
@@ -121,9 +101,9 @@ void doctor_connections(const struct doctor *doctor, struct doctor_line *line)
     bool any = false;
 
     EACH_CONF_VIP (vip, doctor) {
-        if (!preserves_connections(doctor, vip))
+        if (!doctor_preserves_connections(doctor, vip))
             continue;
-        if (is_on_loopback(doctor, vip)) {
+        if (doctor_is_on_loopback(doctor, vip)) {
             on_loopback = vip;
             continue;
         }

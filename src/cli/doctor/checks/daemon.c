@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: MIT
-/* Checks the running daemon, its unit, and whether it runs the current configuration. */
-#include "common/array.h"
-#include "facts/model.h"
-#include "shared/duration.h"
-#include "shared/json_field.h"
-#include "status/advice.h"
-#include "status/problems.h"
+#include "checks/daemon.h"
 
-#include <stdio.h>
+#include "facts/cluster.h"
+#include "facts/files.h"
+#include "facts/host.h"
+#include "facts/keepalived.h"
+#include "facts/processes.h"
+#include "facts/systemd.h"
+#include "findings/problems.h"
+#include "findings/remedy.h"
+#include "shared/duration.h"
+#include "shared/unit.h"
+
 #include <string.h>
 
-#define DAEMON "vipgossipd"
+#define DAEMON    "vipgossipd"
+#define WAITS_FOR "vipgossipd has not started yet: it waits for "
 
 /* Returns whether the host is as it is before a migration, or after a rollback. */
 static bool is_left_to_keepalived(const struct doctor *doctor)
@@ -89,74 +94,51 @@ static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
     }
 }
 
-/* The check under which each problem code is shown. All other problems appear under "daemon". */
-static const struct {
-    const char *check;
-    const char *codes; /* each surrounded by spaces */
-} topics[] = {
-    {"checks", " check_failed check_no_result check_stale check_flapping task_awaited "},
-    {"agreement", " config_mismatch checks_differ other_addresses reload_failed "},
-    {"members", " join_refused join_unanswered join_missing too_few_nodes swarm_node_missing "
-                "ambiguous_name "},
-    {"peers",
-     " node_starting node_suspect node_dead host_down daemon_down node_firewalled node_crashed "
-     "node_isolated isolated no_peer_listens cannot_send path_relayed path_one_way "
-     "interval_too_short key_mismatch cluster_name_mismatch heartbeat_interface_missing "
-     "heartbeat_interface_down node_flapping packet_loss "},
-    {"route", " network_lost too_many_interfaces "},
-};
-
-static const enum doctor_result results[STATUS_COUNT] = {
-    [STATUS_OK] = DOCTOR_OK,
-    [STATUS_WARNING] = DOCTOR_WARN,
-    [STATUS_CRITICAL] = DOCTOR_FAIL,
-    [STATUS_UNKNOWN] = DOCTOR_SKIP,
-};
-
-static const char *check_of(const char *code)
+static bool is_answered_elsewhere(const struct doctor *doctor, const struct conf_vip *vip)
 {
-    char spaced[64];
-
-    (void)snprintf(spaced, sizeof(spaced), " %s ", code);
-    for (size_t i = 0; i < ARRAY_SIZE(topics); i++)
-        if (strstr(topics[i].codes, spaced) != nullptr)
-            return topics[i].check;
-    return "daemon";
+    for (unsigned i = 0; i < doctor->scan.answer_count; i++)
+        if (doctor_find_vip(doctor, &doctor->conf.addresses[doctor->scan.answers[i].address]) ==
+            vip)
+            return true;
+    return false;
 }
 
-/* Adds the check's problems of one severity. A line has only one result, so a warning that follows
- * a critical problem is prefixed with "warning:". */
-static void say_problems(const struct doctor *doctor, const char *check, enum status status,
-                         struct doctor_line *line)
+/* The boot order keeps a preferred node from taking a VIP before its service has started. Ending
+ * the wait can therefore cause an outage, and gains nothing while other hosts have the VIPs. */
+static const char *advise_way_out(const struct doctor *doctor)
 {
-    const json_t *list =
-        status == STATUS_CRITICAL ? doctor->problems.critical : doctor->problems.warnings;
-    const bool is_lesser = line->result > results[status];
+    EACH_CONF_VIP (vip, doctor)
+        if (!is_answered_elsewhere(doctor, vip))
+            return ". If no other host serves the VIP, and your service is ready on this host, end "
+                   "the wait with 'systemctl stop " UNIT_BOOT_ORDER "'";
+    return "";
+}
 
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *problem = json_array_get(list, i);
-        const char *remedy = json_field_text_or(problem, "remedy_in_doctor",
-                                                json_field_text_or(problem, "remedy", ""));
+/* Reports the units that vipgossipd's start waits for. Returns false if it waits for none. */
+static bool say_boot_wait(const struct doctor *doctor, struct doctor_line *line)
+{
+    if (!doctor_has_systemd(doctor))
+        return false;
+    const struct doctor_wait wait = doctor_find_wait(doctor, UNIT_DAEMON);
 
-        if (strcmp(check_of(json_field_text_or(problem, "code", "")), check) != 0)
-            continue;
-        /* The outage itself is listed under "daemon". Other checks still need their result. */
-        if (json_is_true(json_object_get(problem, "folded")) && strcmp(check, "daemon") == 0)
-            continue;
-        doctor_say(line, is_lesser ? line->result : results[status], "%s%s",
-                   is_lesser ? "warning: " : "", json_field_text_or(problem, "text", "?"));
-        if (remedy[0] != '\0')
-            doctor_remedy(line, "%s", remedy);
-        else
-            doctor_remedy(line, "See the other findings; if there are none, %s",
-                          advice_log(doctor->status, ADVICE_HERE).text);
+    if (wait.first.text[0] == '\0')
+        return false;
+    if (strcmp(wait.first.text, UNIT_BOOT_ORDER) == 0) {
+        const struct doctor_wait order = doctor_find_wait(doctor, UNIT_BOOT_ORDER);
+
+        /* A boot order that waits for no unit is running its sleep. */
+        doctor_say(line, DOCTOR_WARN, WAITS_FOR "%s, as keepalived did (see " UNIT_BOOT_ORDER ")",
+                   order.all[0] != '\0' ? order.all : "the end of a startup delay");
+    } else {
+        doctor_say(line, DOCTOR_WARN, WAITS_FOR "%s", wait.all);
     }
-}
-
-void doctor_say_problems(const struct doctor *doctor, const char *check, struct doctor_line *line)
-{
-    say_problems(doctor, check, STATUS_CRITICAL, line);
-    say_problems(doctor, check, STATUS_WARNING, line);
+    /* Stopping the boot order does not help while vipgossipd waits for another unit too. */
+    doctor_remedy(line,
+                  "To see what delays the boot, run 'systemctl status %s'; vipgossipd starts by "
+                  "itself when the wait is over%s",
+                  advice_quote_unit(doctor_find_wait_cause(doctor, wait.first).text).text,
+                  strcmp(wait.all, UNIT_BOOT_ORDER) == 0 ? advise_way_out(doctor) : "");
+    return true;
 }
 
 /* Reports the daemon's overall status. The result is at least as severe as that status, even if its
@@ -166,14 +148,15 @@ void doctor_daemon(const struct doctor *doctor, struct doctor_line *line)
     const enum status status = doctor->problems.status;
 
     if (!doctor->status->is_known) {
-        if (!doctor_say_boot_wait(doctor, line))
+        if (!say_boot_wait(doctor, line))
             say_no_daemon(doctor, line);
     } else if (status == STATUS_OK) {
         doctor_say(line, DOCTOR_OK, DAEMON " %s has been running for %s, status OK",
                    snapshot_text_or(doctor->status->version, "?"),
                    duration_from_ms(doctor->status->uptime_ms).text);
-    } else if (line->result < results[status]) {
-        doctor_say(line, results[status], "the status is %s", problems_status_name(status));
+    } else if (line->result < doctor_result_of(status)) {
+        doctor_say(line, doctor_result_of(status), "the status is %s",
+                   problems_status_name(status));
         doctor_remedy(line, "See the other findings");
         line->is_summary = true;
     }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks whether this host's firewall drops heartbeats. The result is "ok" only if every rule could
- * be read, and each node's heartbeats certainly pass.
- */
-#include "facts/model.h"
+#include "checks/firewall.h"
 
+#include "facts/files.h"
 #include "facts/ruleset.h"
+#include "findings/remedy.h"
 #include "shared/json_field.h"
 #include "shared/output.h"
 

@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks the groups of the daemon's user.
- *
- * `vipgossipd --groups` adds the user to the groups of the checks' sockets, and nothing removes it
- * when such a check is dropped. The check "groups" finds those leftovers.
- */
-#include "facts/model.h"
+#include "checks/groups.h"
 
 #include "common/array.h"
+#include "facts/files.h"
+#include "findings/remedy.h"
 #include "launch/privilege.h"
 
 #include <grp.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 
 /* Whether the daemon's user needs a group, in increasing order of certainty. */
 enum need {

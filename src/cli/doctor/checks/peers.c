@@ -1,45 +1,8 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks the other nodes: which are members, whose heartbeats the daemon receives, and whose port a
- * probe reaches.
- */
-#include "facts/model.h"
+#include "checks/peers.h"
 
-#include "conf/members.h"
-#include "host/identity.h"
-#include "status/advice.h"
+#include "facts/cluster.h"
 #include "status/peer.h"
-
-#include <stdio.h>
-
-static void read_node(const struct snapshot_node *facts, struct conf_node *ret)
-{
-    const struct snapshot_list *addresses = &facts->addresses;
-
-    *ret = (struct conf_node){.priority = CONF_PRIORITY_DEFAULT, .joined = true};
-    (void)snprintf(ret->name, sizeof(ret->name), "%s", facts->name);
-    for (size_t i = 0; i < CONF_PATHS_MAX; i++) {
-        const char *text = addresses->items[i];
-
-        if (text != nullptr && conf_address_parse(text, &ret->addresses[ret->address_count]))
-            ret->address_count++;
-    }
-}
-
-void doctor_add_members(struct doctor *doctor)
-{
-    struct conf *conf = &doctor->conf;
-
-    EACH_NODE (facts, doctor->status) {
-        struct conf_node node;
-
-        read_node(facts, &node);
-        if (conf_node_index(conf, node.name) < 0)
-            (void)conf_members_add(conf, &node);
-    }
-    if (doctor->status->node == nullptr)
-        doctor->has_conf = identity_find(conf, nullptr, &doctor->conf_error) >= 0;
-}
 
 void doctor_members(const struct doctor *doctor, struct doctor_line *line)
 {

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: MIT
-/* Checks the kernel's features, and the daemon's capabilities and resource limits. */
-#include "facts/model.h"
+#include "checks/privileges.h"
 
 #include "common/number.h"
+#include "facts/cluster.h"
+#include "facts/files.h"
+#include "facts/processes.h"
+#include "facts/systemd.h"
+#include "findings/remedy.h"
 
 #include <linux/capability.h>
-#include <linux/landlock.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
-#include <unistd.h>
 
 #define BIT_ADMIN (UINT64_C(1) << CAP_NET_ADMIN)
 #define BIT_RAW   (UINT64_C(1) << CAP_NET_RAW)
@@ -24,21 +25,6 @@
 #define MEMLOCK_IN_UNIT     "LimitMEMLOCK=32M"
 
 #define RTPRIO_MIN 3 /* the highest priority that the daemon uses */
-
-/* Reads a capability set of this process ("CapEff", "CapBnd"); returns 0 on failure. */
-static uint64_t read_capabilities(const struct doctor *doctor, const char *set)
-{
-    char text[DOCTOR_FILE_MAX];
-
-    (void)doctor_read(doctor, text, sizeof(text), "/proc/self/status");
-    const char *at = strstr(text, set);
-    return at == nullptr ? 0 : (uint64_t)number_leading(at + strlen(set) + 1, 16);
-}
-
-bool doctor_has_net_admin(const struct doctor *doctor)
-{
-    return (read_capabilities(doctor, "CapEff:") & BIT_ADMIN) != 0;
-}
 
 static const char *missing_capabilities(uint64_t set)
 {
@@ -61,8 +47,8 @@ static bool unit_grants_capabilities(const struct doctor *doctor)
 
 void doctor_capabilities(const struct doctor *doctor, struct doctor_line *line)
 {
-    const uint64_t bounds = read_capabilities(doctor, "CapBnd:");
-    const uint64_t own = read_capabilities(doctor, "CapEff:");
+    const uint64_t bounds = doctor_read_capabilities(doctor, "CapBnd:");
+    const uint64_t own = doctor_read_capabilities(doctor, "CapEff:");
 
     if (doctor_is_witness(doctor)) {
         doctor_say(line, DOCTOR_OK, "a witness needs no capabilities");
@@ -197,7 +183,8 @@ static void check_own_memory_limit(const struct doctor *doctor, struct doctor_li
 
     if (getrlimit(RLIMIT_MEMLOCK, &locked) < 0)
         return;
-    if ((read_capabilities(doctor, "CapEff:") & BIT_LOCK) != 0 || locked.rlim_cur >= KEYS_BYTES) {
+    if ((doctor_read_capabilities(doctor, "CapEff:") & BIT_LOCK) != 0 ||
+        locked.rlim_cur >= KEYS_BYTES) {
         doctor_say(line, DOCTOR_OK, "keys can be locked in memory");
         return;
     }
@@ -213,7 +200,8 @@ static void check_realtime(const struct doctor *doctor, struct doctor_line *line
 
     if (!doctor->conf.realtime || getrlimit(RLIMIT_RTPRIO, &rt) < 0)
         return;
-    if ((read_capabilities(doctor, "CapEff:") & BIT_NICE) != 0 || rt.rlim_cur >= RTPRIO_MIN) {
+    if ((doctor_read_capabilities(doctor, "CapEff:") & BIT_NICE) != 0 ||
+        rt.rlim_cur >= RTPRIO_MIN) {
         doctor_say(line, DOCTOR_OK, "real-time priority is permitted");
         return;
     }
@@ -233,56 +221,4 @@ void doctor_limits(const struct doctor *doctor, struct doctor_line *line)
     if (doctor->status->memory_locked == TRUTH_UNKNOWN)
         check_own_memory_limit(doctor, line);
     check_realtime(doctor, line);
-}
-
-static bool has_landlock(void)
-{
-    return syscall(SYS_landlock_create_ruleset, nullptr, 0, LANDLOCK_CREATE_RULESET_VERSION) > 0;
-}
-
-void doctor_kernel(const struct doctor *doctor, struct doctor_line *line)
-{
-    char release[128];
-
-    if (!doctor_read(doctor, release, sizeof(release), "/proc/sys/kernel/osrelease")) {
-        doctor_say(line, DOCTOR_SKIP, "cannot read /proc/sys/kernel/osrelease");
-        return;
-    }
-    if (!kernel_release_has_mark(release)) {
-        doctor_say(line, DOCTOR_WARN,
-                   "Linux %s cannot mark addresses, so with kernel_lease off a killed vipgossipd's "
-                   "VIP is not cleaned up",
-                   release);
-        doctor_remedy(line, "Keep kernel_lease on, or upgrade to Linux 5.18 or later");
-    }
-    if (!has_landlock()) {
-        doctor_say(line, DOCTOR_WARN,
-                   "Landlock is unavailable, so vipgossipd's file access is not sandboxed");
-        doctor_remedy(line, "Add landlock to lsm= on the kernel command line");
-    }
-    if (!doctor_exists(doctor, "/proc/sys/kernel/seccomp/actions_avail")) {
-        doctor_say(line, DOCTOR_WARN,
-                   "seccomp is unavailable, so vipgossipd's system calls are not filtered");
-        doctor_remedy(line, "Use a kernel with CONFIG_SECCOMP_FILTER");
-    }
-    doctor_say(line, DOCTOR_OK, "Linux %s can mark addresses, and has Landlock and seccomp",
-               release);
-}
-
-void doctor_conntrack(const struct doctor *doctor, struct doctor_line *line)
-{
-    const long count = doctor_read_number(doctor, "/proc/sys/net/netfilter/nf_conntrack_count");
-    const long max = doctor_read_number(doctor, "/proc/sys/net/netfilter/nf_conntrack_max");
-
-    if (count < 0 || max <= 0) {
-        doctor_say(line, DOCTOR_OK, "connection tracking is not in use");
-    } else if (count >= max / 10 * 9) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "the conntrack table is almost full (%ld of %ld); a full table drops "
-                   "new connections, even while heartbeats still pass",
-                   count, max);
-        doctor_remedy(line, "Run 'sysctl -w net.netfilter.nf_conntrack_max=%ld'", max * 2);
-    } else {
-        doctor_say(line, DOCTOR_OK, "%ld of %ld connections are tracked", count, max);
-    }
 }

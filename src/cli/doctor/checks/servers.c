@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: MIT
-/* Reports the servers on this host that need a setting to work with a VIP. */
-#include "facts/model.h"
+#include "checks/servers.h"
 
+#include "facts/cluster.h"
 #include "servers/review.h"
 
 #include <string.h>

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: MIT
-/* Checks the sysctls that VIP how-to guides often change, and their effect on a /32 address. */
-#include "common/number.h"
-#include "conf/routed.h"
-#include "facts/model.h"
+#include "checks/sysctl.h"
 
-#include <arpa/inet.h>
+#include "conf/routed.h"
+#include "facts/files.h"
+#include "facts/host.h"
+
 #include <linux/rtnetlink.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-
-#define IPV4_CONF "/proc/sys/net/ipv4/conf/%s/%s"
 
 struct sysctl_name {
     char text[16];
@@ -25,44 +23,6 @@ static struct sysctl_name sysctl_name(const char *interface)
     for (char *dot = strchr(ret.text, '.'); dot != nullptr; dot = strchr(dot, '.'))
         *dot = '/';
     return ret;
-}
-
-/* Returns the effective value, the larger of the interface's and "all"; -1 if unreadable. */
-static long read_sysctl(const struct doctor *doctor, const char *interface, const char *name)
-{
-    const long own = doctor_read_number(doctor, IPV4_CONF, interface, name);
-    const long all = doctor_read_number(doctor, IPV4_CONF, "all", name);
-
-    return own > all ? own : all;
-}
-
-bool doctor_is_silent_copy(const struct doctor *doctor, const struct kernel_address *address)
-{
-    const struct kernel_link *there = host_find_link(&doctor->host, address->ifindex);
-    const struct conf_vip *vip =
-        there != nullptr ? conf_find_vip(&doctor->conf, &address->address, there->name) : nullptr;
-    unsigned index = 0;
-
-    if (vip == nullptr)
-        return false;
-    while (
-        !conf_address_equal(&doctor->conf.addresses[vip->address_first + index], &address->address))
-        index++;
-    const char *name = doctor_address_interface(doctor, vip, index);
-    const struct kernel_link *here =
-        name[0] == '\0' ? nullptr : host_find_link_named(&doctor->host, name);
-    return here != there &&
-           kernel_copy_is_silent(&(struct kernel_copy){
-               .family = address->address.family,
-               .scope = address->scope,
-               .interface = there->name,
-               .kind = there->kind,
-               .up = there->up,
-               .isolated = there->isolated,
-               .is_routed = here != nullptr && !here->ethernet,
-               .is_assigned = conf_is_routed(name) && conf_is_in_cloud(&doctor->conf, vip),
-               .arp_ignore =
-                   read_sysctl(doctor, here != nullptr ? here->name : "all", "arp_ignore")});
 }
 
 /* Adds a finding if there was no VIP of that family with a known interface to check. */
@@ -121,7 +81,7 @@ static bool say_routed(const char *interface, struct doctor_line *line)
 static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
                              struct doctor_line *line)
 {
-    const long value = read_sysctl(doctor, interface, "arp_ignore");
+    const long value = doctor_read_sysctl(doctor, interface, "arp_ignore");
 
     if (say_routed(interface, line))
         return;
@@ -140,7 +100,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
         doctor_say(line, DOCTOR_OK, "%ld on %s: ARP requests for a VIP are answered", value,
                    interface);
     }
-    if (read_sysctl(doctor, interface, "drop_gratuitous_arp") > 0) {
+    if (doctor_read_sysctl(doctor, interface, "drop_gratuitous_arp") > 0) {
         doctor_say(line, DOCTOR_WARN,
                    "drop_gratuitous_arp is on for %s, so after a failover this host keeps sending "
                    "to the former holder",
@@ -182,7 +142,7 @@ static void visit_neighbours(const struct doctor *doctor, const char *interface,
         const struct kernel_link *other = host_find_link(&doctor->host, route->ifindex);
 
         if (route->network.family != AF_INET || vip == nullptr || other == nullptr ||
-            !other->ethernet || read_sysctl(doctor, other->name, "arp_ignore") != 0)
+            !other->ethernet || doctor_read_sysctl(doctor, other->name, "arp_ignore") != 0)
             continue;
         doctor_say(line, DOCTOR_OK,
                    "%s also answers for VIP %s; 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
@@ -213,7 +173,7 @@ static bool has_permanent_silent_address(const struct doctor *doctor)
 static void visit_arp_announce(const struct doctor *doctor, const char *interface,
                                struct doctor_line *line)
 {
-    const long value = read_sysctl(doctor, interface, "arp_announce");
+    const long value = doctor_read_sysctl(doctor, interface, "arp_announce");
 
     if (value < 0) {
         doctor_say(line, DOCTOR_SKIP, "cannot read arp_announce of %s", interface);
@@ -241,7 +201,7 @@ void doctor_arp_announce(const struct doctor *doctor, struct doctor_line *line)
 static void visit_rp_filter(const struct doctor *doctor, const char *interface,
                             struct doctor_line *line)
 {
-    const long value = read_sysctl(doctor, interface, "rp_filter");
+    const long value = doctor_read_sysctl(doctor, interface, "rp_filter");
     const struct kernel_link *link = host_find_link_named(&doctor->host, interface);
     const unsigned way_out = doctor->host.default_ifindex_ipv4;
     const struct kernel_link *out = host_find_link(&doctor->host, way_out);
@@ -311,61 +271,4 @@ void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)
 {
     doctor_each_interface(doctor, AF_INET6, line, visit_ipv6);
     say_if_unchecked(doctor, AF_INET6, line);
-}
-
-/* Parses a line such as "TCP  0A4D0064:0050 rr" or "TCP  [2001:0db8:...:0064]:0050 rr". */
-static bool parse_service(const char *text, struct conf_address *ret)
-{
-    char ipv6[INET6_ADDRSTRLEN];
-    const char *end = text + 4;
-    uint64_t ipv4;
-
-    if (strncmp(text, "TCP ", 4) != 0 && strncmp(text, "UDP ", 4) != 0)
-        return false;
-    if (sscanf(text + 4, " [%45[0-9a-f:]", ipv6) == 1) {
-        *ret = (struct conf_address){.family = AF_INET6, .prefix = 128};
-        return inet_pton(AF_INET6, ipv6, ret->bytes) == 1;
-    }
-    (void)number_next(&end, 16, &ipv4);
-    *ret = (struct conf_address){.family = AF_INET, .prefix = 32};
-    for (unsigned i = 0; i < 4; i++)
-        ret->bytes[i] = (uint8_t)(ipv4 >> (24 - 8 * i));
-    return *end == ':';
-}
-
-bool doctor_has_ipvs_service(const struct doctor *doctor, const struct conf_vip *vip)
-{
-    char table[DOCTOR_FILE_MAX];
-
-    (void)doctor_read(doctor, table, sizeof(table), "/proc/net/ip_vs");
-    for (const char *at = strchr(table, '\n'); at != nullptr; at = strchr(at + 1, '\n')) {
-        struct conf_address address;
-
-        if (parse_service(at + 1, &address) && doctor_find_vip(doctor, &address) == vip)
-            return true;
-    }
-    return false;
-}
-
-void doctor_ip_vs(const struct doctor *doctor, struct doctor_line *line)
-{
-    const bool loaded =
-        doctor_exists(doctor, "/sys/module/ip_vs") || doctor_exists(doctor, "/proc/net/ip_vs");
-    const struct conf_vip *vip = nullptr;
-
-    for (unsigned i = 0; i < doctor->conf.vip_count && vip == nullptr; i++)
-        if (doctor_has_ipvs_service(doctor, &doctor->conf.vips[i]))
-            vip = &doctor->conf.vips[i];
-    if (vip != nullptr && doctor_find_process(doctor, "keepalived") != 0 &&
-        doctor_keepalived_only_balances(doctor)) {
-        doctor_say(line, DOCTOR_OK, "keepalived balances the load of VIP %s", vip->name);
-    } else if (vip != nullptr) {
-        doctor_say(line, DOCTOR_WARN, "VIP %s has an IPVS service, which vipgossip does not manage",
-                   vip->name);
-        doctor_remedy(line, "If it is left over from keepalived, list it with 'ipvsadm -L -n' and "
-                            "remove it with 'ipvsadm -D'");
-    } else {
-        doctor_say(line, DOCTOR_OK, "%s; vipgossip does not need it",
-                   loaded ? "loaded" : "not loaded");
-    }
 }

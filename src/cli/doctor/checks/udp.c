@@ -1,19 +1,14 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks UDP sockets: the daemon's port, and services on the wildcard address.
- *
- * The kernel gives the replies of such a service the host's own address as source, and a client
- * that sent its request to the VIP drops them. A service avoids that by binding to the VIP, or by
- * reading each request's destination (IP_PKTINFO). Neither /proc nor sock_diag shows that option,
- * so it is read from a duplicate of the service's descriptor. Nothing is sent to the service, and
- * nothing is read from its socket.
- */
-#include "facts/model.h"
+#include "checks/udp.h"
 
 #include "common/array.h"
 #include "common/number.h"
+#include "facts/cluster.h"
+#include "facts/files.h"
+#include "facts/host.h"
+#include "facts/processes.h"
+#include "findings/remedy.h"
 #include "servers/running.h"
-#include "status/advice.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: MIT
-/*
- * Checks the systemd units that are started and stopped with a VIP. The daemon may start them only
- * if a polkit rule allows it.
- */
-#include "facts/model.h"
+#include "checks/units.h"
 
 #include "common/array.h"
+#include "facts/access.h"
+#include "facts/files.h"
+#include "facts/systemd.h"
+#include "findings/remedy.h"
+#include "shared/unit.h"
 #include "text/buffer.h"
 
 #include <stdio.h>

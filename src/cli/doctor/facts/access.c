@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: MIT
-/*
- * Finds out which files the daemon, or a script's user, may access. The doctor usually runs as
- * root; they do not.
- */
-#include "facts/model.h"
+#include "facts/access.h"
 
+#include "facts/files.h"
+#include "facts/systemd.h"
 #include "launch/privilege.h"
 #include "script/script.h"
+#include "shared/file_mode.h"
 
 #include <glob.h>
 #include <limits.h>
@@ -95,7 +94,7 @@ bool doctor_checker_user(const struct doctor *doctor, struct passwd *ret)
 }
 
 static bool is_in_hidden_directory(const struct doctor *doctor, const char *path,
-                                   char why[static DOCTOR_WHY_MAX])
+                                   struct doctor_barrier *ret)
 {
     const char *setting = script_find_hiding_setting(path);
     char value[VALUE_MAX];
@@ -105,17 +104,18 @@ static bool is_in_hidden_directory(const struct doctor *doctor, const char *path
         has_setting(doctor, "BindReadOnlyPaths"))
         return false;
     read_setting(doctor, setting, value);
-    (void)snprintf(why, DOCTOR_WHY_MAX, "%s= of vipgossipd.service hides it", setting);
+    ret->kind = BARRIER_SETTING;
+    (void)snprintf(ret->name, sizeof(ret->name), "%s", setting);
     return doctor_is_yes(value) || strcmp(value, "tmpfs") == 0;
 }
 
 bool doctor_is_hidden_by_unit(const struct doctor *doctor, const char *path,
-                              char why[static DOCTOR_WHY_MAX])
+                              struct doctor_barrier *ret)
 {
     char target[PATH_MAX];
 
-    return is_in_hidden_directory(doctor, path, why) ||
-           (realpath(path, target) != nullptr && is_in_hidden_directory(doctor, target, why));
+    return is_in_hidden_directory(doctor, path, ret) ||
+           (realpath(path, target) != nullptr && is_in_hidden_directory(doctor, target, ret));
 }
 
 /* --- permissions --- */
@@ -133,7 +133,7 @@ bool doctor_is_denied(const char *path, const struct passwd *user, unsigned bit)
 }
 
 static bool has_closed_parent(const char *path, const struct passwd *user,
-                              char why[static DOCTOR_WHY_MAX])
+                              struct doctor_barrier *ret)
 {
     char parent[PATH_MAX];
 
@@ -141,30 +141,32 @@ static bool has_closed_parent(const char *path, const struct passwd *user,
          slash = strchr(slash + 1, '/')) {
         (void)snprintf(parent, sizeof(parent), "%.*s", (int)(slash - path), path);
         if (doctor_is_denied(parent, user, X_OK)) {
-            (void)snprintf(why, DOCTOR_WHY_MAX, "%.100s is not accessible to user %.32s", parent,
-                           user->pw_name);
+            ret->kind = BARRIER_DIRECTORY;
+            (void)snprintf(ret->name, sizeof(ret->name), "%.100s", parent);
+            (void)snprintf(ret->user, sizeof(ret->user), "%s", user->pw_name);
             return true;
         }
     }
     return false;
 }
 
-bool doctor_is_closed(const char *path, const struct passwd *user, char why[static DOCTOR_WHY_MAX])
+bool doctor_is_closed(const char *path, const struct passwd *user, struct doctor_barrier *ret)
 {
     char target[PATH_MAX];
 
-    return has_closed_parent(path, user, why) ||
-           (realpath(path, target) != nullptr && has_closed_parent(target, user, why));
+    return has_closed_parent(path, user, ret) ||
+           (realpath(path, target) != nullptr && has_closed_parent(target, user, ret));
 }
 
-const char *doctor_why_hidden(const struct doctor *doctor, const char *path,
-                              char why[static DOCTOR_WHY_MAX])
+bool doctor_is_hidden(const struct doctor *doctor, const char *path, struct doctor_barrier *ret)
 {
     struct passwd user;
 
-    if (!doctor_unit_user(doctor, &user))
-        return nullptr;
-    return doctor_is_hidden_by_unit(doctor, path, why) || doctor_is_closed(path, &user, why)
-               ? why
-               : nullptr;
+    return doctor_unit_user(doctor, &user) &&
+           (doctor_is_hidden_by_unit(doctor, path, ret) || doctor_is_closed(path, &user, ret));
+}
+
+bool doctor_group_grants_access(const struct stat *status)
+{
+    return (status->st_mode & S_IWGRP) != 0 && status->st_gid != 0;
 }

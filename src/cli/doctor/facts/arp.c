@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: MIT
-/*
- * The doctor's ARP requests. Port security drops a probe from 0.0.0.0, so a VIP that nobody has
- * answered for also gets an ordinary request. Caches and proxies answer those too, and are ruled
- * out before a host is reported.
- */
-#include "facts/model.h"
+#include "facts/arp.h"
 
 #include "common/clock.h"
+#include "facts/host.h"
 #include "host/packet.h"
 
 #include <poll.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #define REPLY_MS 100
 
@@ -28,6 +25,67 @@ bool doctor_arp_send(const struct doctor *doctor, int fd, const struct kernel_li
         return false;
     (void)packet_send(fd, link->ifindex, &frame, sender_build(&sender, probe, &frame));
     return true;
+}
+
+static bool is_configured(const void *arg, const struct conf_address *address)
+{
+    const struct doctor *doctor = arg;
+
+    return host_link_of(&doctor->host, address) != 0 ||
+           conf_has_vip_address(&doctor->conf, address) ||
+           conf_has_node_address(&doctor->conf, address);
+}
+
+const char *doctor_foreign_mac(const struct doctor *doctor, const struct conf_vip *vip)
+{
+    const struct snapshot_conflict *conflict = &snapshot_vip(doctor->status, vip->name)->conflict;
+
+    return conflict->is_known && conflict->node == nullptr ? conflict->mac : nullptr;
+}
+
+/* Chooses addresses in the VIP's network that nothing is known to use. */
+static struct proxy_samples choose_samples(const struct doctor *doctor,
+                                           const struct conf_address *vip)
+{
+    const struct local_route *route =
+        local_find_route(vip, doctor->host.routes, doctor->host.route_count);
+    struct proxy_samples ret = {};
+
+    /* A host with several VIPs in a row must not be taken for a proxy. */
+    if (route != nullptr)
+        proxy_add_distant(&ret, (struct proxy_network){route, is_configured, doctor}, vip, 16);
+    return ret;
+}
+
+const struct conf_address *doctor_proxy_choose(struct doctor *doctor)
+{
+    EACH_CONF_VIP (vip, doctor) {
+        EACH_VIP_ADDRESS (address, doctor, vip) {
+            if (address->family != AF_INET || doctor_foreign_mac(doctor, vip) == nullptr)
+                continue;
+            doctor->scan.unused = choose_samples(doctor, address);
+            return address;
+        }
+    }
+    return nullptr;
+}
+
+void doctor_proxy_note(struct doctor_scan *scan, const struct conf_address *address,
+                       const uint8_t mac[static KERNEL_MAC_BYTES])
+{
+    const int spare = proxy_find(&scan->unused, address);
+
+    if (spare >= 0)
+        (void)conf_mac_text(mac, scan->unused_macs[spare]);
+}
+
+bool doctor_is_proxy(const struct doctor_scan *scan, const char *mac)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < scan->unused.count; i++)
+        count += strcmp(scan->unused_macs[i], mac) == 0;
+    return count >= PROXY_SUSPECT_SAMPLES;
 }
 
 struct exchange {
@@ -68,7 +126,7 @@ static bool find_owner(const struct doctor *doctor, int fd, const struct conf_ad
                        uint8_t ret_mac[static FRAME_MAC_BYTES])
 {
     const char *name = doctor_vip_interface(doctor, doctor_find_vip(doctor, address));
-    const struct proxy_samples unused = doctor_proxy_samples(doctor, address);
+    const struct proxy_samples unused = choose_samples(doctor, address);
     struct exchange exchange = {
         .doctor = doctor, .fd = fd, .link = host_find_link_named(&doctor->host, name)};
 

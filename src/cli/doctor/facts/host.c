@@ -1,159 +1,15 @@
 // SPDX-License-Identifier: MIT
-/* Helpers with which the checks inspect the host: its files, and the interfaces of the VIPs. */
-#include "facts/model.h"
+#include "facts/host.h"
 
-#include "common/array.h"
-#include "common/number.h"
-#include "host/installed.h"
-#include "import/daemons.h"
-#include "text/buffer.h"
-#include "text/textfile.h"
+#include "conf/routed.h"
+#include "facts/cluster.h"
+#include "facts/files.h"
 
-#include <ctype.h>
-#include <dirent.h>
-#include <errno.h>
-#include <limits.h>
 #include <linux/rtnetlink.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
-#define SYSTEMCTL "/usr/bin/systemctl"
-#define FILES_MAX 256 /* files searched per directory */
-
-struct doctor_path doctor_locate(const struct doctor *doctor, const char *path)
-{
-    struct doctor_path ret = {""};
-
-    (void)buffer_append_whole(ret.text, sizeof(ret.text), "%s%s", doctor->root, path);
-    return ret;
-}
-
-bool doctor_read(const struct doctor *doctor, char *text, size_t size, const char *format, ...)
-{
-    char path[DOCTOR_PATH_MAX];
-    va_list arguments;
-
-    va_start(arguments, format);
-    (void)vsnprintf(path, sizeof(path), format, arguments);
-    va_end(arguments);
-    const ssize_t length = textfile_read(doctor_locate(doctor, path).text, 0, text, size);
-
-    if (length > 0 && text[length - 1] == '\n')
-        text[length - 1] = '\0';
-    return length >= 0;
-}
-
-bool doctor_exists(const struct doctor *doctor, const char *path)
-{
-    return access(doctor_locate(doctor, path).text, F_OK) == 0;
-}
-
-long doctor_read_number(const struct doctor *doctor, const char *format, ...)
-{
-    char path[DOCTOR_PATH_MAX];
-    char text[64];
-    const char *rest = text;
-    uint64_t number;
-    va_list arguments;
-
-    va_start(arguments, format);
-    (void)vsnprintf(path, sizeof(path), format, arguments);
-    va_end(arguments);
-    (void)doctor_read(doctor, text, sizeof(text), "%s", path);
-    return number_next(&rest, 10, &number) && number <= LONG_MAX ? (long)number : -1;
-}
-
-bool doctor_find_value(const char *text, const char *key, char *value, size_t size)
-{
-    bool is_set = false;
-
-    for (const char *line = text; line != nullptr; line = strchr(line, '\n')) {
-        line += *line == '\n' ? 1 : 0;
-        const char *found = unit_value_of(line, key);
-
-        if (found == nullptr)
-            continue;
-        size_t length = strcspn(found, "\r\n");
-
-        while (length > 0 && isblank((unsigned char)found[length - 1]))
-            length--;
-        (void)snprintf(value, size, "%.*s", (int)length, found);
-        is_set = true;
-    }
-    return is_set;
-}
-
-bool doctor_is_yes(const char *value)
-{
-    static const char *const words[] = {"yes", "y", "true", "t", "on", "1"};
-
-    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-        if (strcasecmp(value, words[i]) == 0)
-            return true;
-    return false;
-}
-
-static bool is_part_of_word(char byte)
-{
-    return isalnum((unsigned char)byte) || byte == '.' || byte == ':';
-}
-
-bool doctor_file_mentions(const struct doctor *doctor, const char *path, const char *word)
-{
-    char text[DOCTOR_FILE_MAX];
-    const size_t length = strlen(word);
-
-    (void)doctor_read(doctor, text, sizeof(text), "%s", path);
-    for (const char *at = strstr(text, word); at != nullptr; at = strstr(at + 1, word))
-        if ((at == text || !is_part_of_word(at[-1])) && !is_part_of_word(at[length]))
-            return true;
-    return false;
-}
-
-bool doctor_mentions(const struct doctor *doctor, const char *directory, const char *word,
-                     char found[static DOCTOR_PATH_MAX])
-{
-    DIR *listing = opendir(doctor_locate(doctor, directory).text);
-    const struct dirent *entry;
-    bool mentions = false;
-
-    if (listing == nullptr)
-        return false;
-    for (unsigned i = 0; i < FILES_MAX && !mentions && (entry = readdir(listing)) != nullptr; i++) {
-        (void)snprintf(found, DOCTOR_PATH_MAX, "%s/%s", directory, entry->d_name);
-        mentions = entry->d_name[0] != '.' && doctor_file_mentions(doctor, found, word);
-    }
-    (void)closedir(listing);
-    return mentions;
-}
-
-bool doctor_needs_root_for(const struct doctor *doctor, const char *path)
-{
-    return doctor->lacks_root && path != nullptr && access(path, R_OK) < 0 && errno == EACCES;
-}
-
-/* The socket's path is in the configuration, so a user who cannot read that may not find the
- * daemon. */
-bool doctor_is_locked_out(const struct doctor *doctor)
-{
-    return !doctor->status->is_known &&
-           (doctor->socket_error == EACCES || doctor->socket_error == EPERM ||
-            doctor_needs_root_for(doctor, doctor->file));
-}
-
-bool doctor_is_witness(const struct doctor *doctor)
-{
-    return doctor->self >= 0 && doctor->conf.nodes[doctor->self].witness;
-}
-
-bool doctor_is_candidate(const struct doctor *doctor, const struct conf_vip *vip)
-{
-    return doctor->self < 0 || (vip->candidates >> doctor->self & 1) != 0;
-}
+#define IPV4_CONF "/proc/sys/net/ipv4/conf/%s/%s"
 
 const char *doctor_address_interface(const struct doctor *doctor, const struct conf_vip *vip,
                                      unsigned index)
@@ -229,11 +85,10 @@ bool doctor_has_family(const struct doctor *doctor, uint8_t family)
     return false;
 }
 
-void doctor_each_interface(const struct doctor *doctor, int family, struct doctor_line *line,
-                           doctor_visit_interface *visit)
+struct snapshot_list doctor_list_interfaces(const struct doctor *doctor, int family)
 {
     const struct conf *conf = &doctor->conf;
-    struct snapshot_list visited = {};
+    struct snapshot_list ret = {};
 
     EACH_CONF_VIP (vip, doctor)
         for (unsigned j = 0; j < vip->address_count; j++) {
@@ -241,11 +96,10 @@ void doctor_each_interface(const struct doctor *doctor, int family, struct docto
                 continue;
             const char *name = doctor_address_interface(doctor, vip, j);
 
-            if (name[0] == '\0' || snapshot_has(&visited, name) || visited.count == VIPS_MAX)
-                continue;
-            snapshot_append(&visited, name);
-            visit(doctor, name, line);
+            if (name[0] != '\0' && !snapshot_has(&ret, name) && ret.count < VIPS_MAX)
+                snapshot_append(&ret, name);
         }
+    return ret;
 }
 
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
@@ -254,57 +108,39 @@ const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
     return conf_find_vip(&doctor->conf, address, "");
 }
 
-bool doctor_is_heard(const struct doctor *doctor, const char *name)
+long doctor_read_sysctl(const struct doctor *doctor, const char *interface, const char *name)
 {
-    const struct snapshot_node *node = snapshot_node(doctor->status, name);
+    const long own = doctor_read_number(doctor, IPV4_CONF, interface, name);
+    const long all = doctor_read_number(doctor, IPV4_CONF, "all", name);
 
-    return node->state == NODE_IS_ALIVE && snapshot_equals(node->path, "direct");
+    return own > all ? own : all;
 }
 
-bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
+bool doctor_is_silent_copy(const struct doctor *doctor, const struct kernel_address *address)
 {
-    const char *path = installed_find_unit(doctor->root);
+    const struct kernel_link *there = host_find_link(&doctor->host, address->ifindex);
+    const struct conf_vip *vip =
+        there != nullptr ? conf_find_vip(&doctor->conf, &address->address, there->name) : nullptr;
+    unsigned index = 0;
 
-    text[0] = '\0';
-    return path != nullptr && doctor_read(doctor, text, size, "%s", path);
-}
-
-bool doctor_has_systemd(const struct doctor *doctor)
-{
-    return installed_has_systemd(doctor->root);
-}
-
-bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit)
-{
-    char path[DOCTOR_PATH_MAX];
-
-    (void)snprintf(path, sizeof(path), "/etc/systemd/system/multi-user.target.wants/%s", unit);
-    return doctor_exists(doctor, path);
-}
-
-struct unit doctor_show_unit(const struct doctor *doctor, const char *name)
-{
-    return unit_show_with(doctor_locate(doctor, SYSTEMCTL).text, name);
-}
-
-bool doctor_has_unit(const struct doctor *doctor, const char *name)
-{
-    if (!doctor_has_systemd(doctor))
+    if (vip == nullptr)
         return false;
-    const struct unit unit = doctor_show_unit(doctor, name);
-    const bool ret = unit_has(&unit, "LoadState", "loaded") || unit_is_up(&unit);
-
-    unit_free(unit);
-    return ret;
-}
-
-const char *doctor_keepalived_unit(const struct doctor *doctor)
-{
-    return doctor_has_systemd(doctor) ? daemons_choose_unit(doctor_locate(doctor, SYSTEMCTL).text)
-                                      : UNIT_KEEPALIVED;
-}
-
-const char *doctor_plural(unsigned count)
-{
-    return count == 1 ? "" : "s";
+    while (
+        !conf_address_equal(&doctor->conf.addresses[vip->address_first + index], &address->address))
+        index++;
+    const char *name = doctor_address_interface(doctor, vip, index);
+    const struct kernel_link *here =
+        name[0] == '\0' ? nullptr : host_find_link_named(&doctor->host, name);
+    return here != there &&
+           kernel_copy_is_silent(&(struct kernel_copy){
+               .family = address->address.family,
+               .scope = address->scope,
+               .interface = there->name,
+               .kind = there->kind,
+               .up = there->up,
+               .isolated = there->isolated,
+               .is_routed = here != nullptr && !here->ethernet,
+               .is_assigned = conf_is_routed(name) && conf_is_in_cloud(&doctor->conf, vip),
+               .arp_ignore =
+                   doctor_read_sysctl(doctor, here != nullptr ? here->name : "all", "arp_ignore")});
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: MIT
-/* Finds out how keepalived is set up on this host, for the checks that have to allow for it. */
-#include "facts/model.h"
+#include "facts/keepalived.h"
 
+#include "facts/processes.h"
+#include "facts/systemd.h"
 #include "import/daemons.h"
 #include "import/survey.h"
 

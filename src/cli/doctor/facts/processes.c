@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: MIT
-/*
- * Finds processes in /proc. A search by name covers only this network namespace, which excludes
- * containers with their own network. A search by socket covers all namespaces.
- */
-#include "facts/model.h"
+#include "facts/processes.h"
 
 #include "common/number.h"
+#include "facts/files.h"
 #include "host/proc.h"
 #include "host/vrrp_daemon.h"
 #include "import/daemons.h"
@@ -13,6 +10,7 @@
 
 #include <dirent.h>
 #include <getopt.h>
+#include <linux/capability.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -139,4 +137,18 @@ long doctor_find_socket(const struct doctor *doctor, unsigned long inode, char n
     if (search.pid != 0)
         (void)doctor_read(doctor, name, 16, "/proc/%ld/comm", search.pid);
     return search.pid;
+}
+
+uint64_t doctor_read_capabilities(const struct doctor *doctor, const char *set)
+{
+    char text[DOCTOR_FILE_MAX];
+
+    (void)doctor_read(doctor, text, sizeof(text), "/proc/self/status");
+    const char *at = strstr(text, set);
+    return at == nullptr ? 0 : (uint64_t)number_leading(at + strlen(set) + 1, 16);
+}
+
+bool doctor_has_net_admin(const struct doctor *doctor)
+{
+    return (doctor_read_capabilities(doctor, "CapEff:") & (UINT64_C(1) << CAP_NET_ADMIN)) != 0;
 }

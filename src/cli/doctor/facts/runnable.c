@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: MIT
 #include "facts/runnable.h"
 
+#include "facts/files.h"
 #include "script/executed.h"
 #include "script/script.h"
 #include "scripts/protection.h"
 #include "text/textfile.h"
 
 #include <errno.h>
+#include <pwd.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -48,24 +51,27 @@ static bool is_invisible(const char *path)
 
 static bool is_out_of_reach(const struct inquiry *inquiry, const struct executed_file *file)
 {
-    char *why = inquiry->result->why;
+    struct doctor_barrier *barrier = &inquiry->result->barrier;
     struct statvfs mount;
 
     if (!file->is_only_read && statvfs(file->path, &mount) == 0 &&
         (mount.f_flag & ST_NOEXEC) != 0) {
-        (void)snprintf(why, DOCTOR_WHY_MAX, "its file system is mounted with noexec");
+        barrier->kind = BARRIER_NOEXEC;
         return true;
     }
-    return (!inquiry->is_delegated && doctor_is_hidden_by_unit(inquiry->doctor, file->path, why)) ||
-           (inquiry->is_restricted && doctor_is_closed(file->path, &inquiry->user, why));
+    return (!inquiry->is_delegated &&
+            doctor_is_hidden_by_unit(inquiry->doctor, file->path, barrier)) ||
+           (inquiry->is_restricted && doctor_is_closed(file->path, &inquiry->user, barrier));
 }
 
 static bool is_denied(const struct inquiry *inquiry, const char *path, unsigned bit)
 {
     if (!inquiry->is_restricted || !doctor_is_denied(path, &inquiry->user, bit))
         return false;
-    (void)snprintf(inquiry->result->why, DOCTOR_WHY_MAX, "permission denied for user %s",
-                   inquiry->user.pw_name);
+    struct doctor_barrier *barrier = &inquiry->result->barrier;
+
+    barrier->kind = BARRIER_MODE;
+    (void)snprintf(barrier->user, sizeof(barrier->user), "%s", inquiry->user.pw_name);
     return true;
 }
 

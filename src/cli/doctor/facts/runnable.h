@@ -2,7 +2,7 @@
 /* runnable: decides whether a configured program would run as asked, without running it. */
 #pragma once
 
-#include "facts/model.h"
+#include "facts/access.h"
 
 #include <limits.h>
 
@@ -13,7 +13,7 @@ enum runnable_obstacle {
     RUNNABLE_MISSING,
     RUNNABLE_NOT_EXECUTABLE,
     RUNNABLE_NO_INTERPRETER, /* a script lacks its #! line */
-    RUNNABLE_OUT_OF_REACH,   /* for the reason in `why` */
+    RUNNABLE_OUT_OF_REACH,   /* because of `barrier` */
     RUNNABLE_EXPOSED,        /* the scripts' service refuses it, because of `exposed` */
     RUNNABLE_CONF_EXPOSED,   /* that service refuses the configuration, likewise */
 };
@@ -26,7 +26,7 @@ struct runnable {
     char file[PATH_MAX];             /* the file that has the obstacle */
     char script[PATH_MAX];           /* the script that needs `file` as its interpreter, or "" */
     char exposed[PATH_MAX];          /* the part of the path that another user can change */
-    char why[DOCTOR_WHY_MAX];
+    struct doctor_barrier barrier;
     bool is_runner; /* `file` is a known shell, interpreter or wrapper */
     uid_t uid;      /* of the user that runs the program; root if that is not known */
     gid_t gid;

@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: MIT
-/*
- * The doctor's network tests, which take about two seconds. They send an empty UDP packet to each
- * peer's port to detect ICMP errors, an ARP probe for each VIP, and an ARP request for each silent
- * peer, and they listen for VRRP and CARP. None of this affects other hosts: a peer drops the empty
- * packet as too short, and no ARP packet names a VIP as its sender.
- */
-#include "facts/model.h"
+#include "facts/scan.h"
 
 #include "common/clock.h"
 #include "common/fd.h"
 #include "conf/endpoint.h"
+#include "facts/arp.h"
+#include "facts/cluster.h"
+#include "facts/host.h"
 #include "host/packet.h"
 #include "host/sender.h"
 
@@ -19,6 +16,7 @@
 #include <linux/icmpv6.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>

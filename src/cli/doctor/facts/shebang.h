@@ -2,7 +2,7 @@
 /* shebang: finds the interpreter that a script without a leading #! line was written for. */
 #pragma once
 
-#include "facts/model.h"
+#include "facts/files.h"
 
 struct shebang {
     unsigned line; /* of a #! line below comments or after blanks; 0: there is none */

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
-/* Reports the checks, the notify scripts and the hook that would not run as configured. */
-#include "facts/model.h"
-
-#include "facts/runnable.h"
-#include "findings/runnable_remedy.h"
+#include "findings/commands.h"
 
 #include "common/bits.h"
 #include "conf/environment.h"
+#include "facts/access.h"
+#include "facts/cluster.h"
+#include "facts/runnable.h"
+#include "findings/denial.h"
+#include "findings/runnable_remedy.h"
 #include "script/executed.h"
 #include "script/script.h"
 
@@ -63,7 +64,8 @@ static struct advice_text describe_obstacle(const struct runnable *verdict, cons
     case RUNNABLE_NO_INTERPRETER:
         return advice_format("%s does not begin with a #! line", file.text);
     case RUNNABLE_OUT_OF_REACH:
-        return advice_format("vipgossipd cannot run %s: %s", file.text, verdict->why);
+        return advice_format("vipgossipd cannot run %s: %s", file.text,
+                             doctor_describe_barrier(&verdict->barrier).text);
     case RUNNABLE_EXPOSED:
         return advice_format("%s may not run as %s, because another user can change %s", file.text,
                              user, verdict->exposed);

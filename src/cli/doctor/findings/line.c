@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: MIT
-/* Collects the findings of a check, and formats the remedies that depend on the deployment. */
-#include "facts/model.h"
+#include "findings/line.h"
 
-#include "host/installed.h"
-#include "shared/marks.h"
+#include "facts/host.h"
 #include "text/buffer.h"
 #include "text/utf8.h"
 
 #include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* Appends `text` to `whole`, separated by "; " and truncated with "...". Returns the span of the
  * appended text. */
@@ -87,76 +83,16 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
     *span = append(line->remedy, sizeof(line->remedy), text);
 }
 
-void doctor_guess_deployment(struct doctor *doctor)
+void doctor_each_interface(const struct doctor *doctor, int family, struct doctor_line *line,
+                           doctor_visit_interface *visit)
 {
-    struct snapshot *ret = doctor->status;
+    const struct snapshot_list names = doctor_list_interfaces(doctor, family);
 
-    ret->lacks_units = installed_lacks_units(doctor->root);
-    ret->socket = doctor->socket;
-    ret->config_file = doctor->file;
-    ret->environment = doctor->file == nullptr;
-    /* An image without our entrypoint may not set `container`. */
-    ret->container = !doctor_has_systemd(doctor) &&
-                     (ret->environment || getenv("container") != nullptr || getpid() == 1 ||
-                      doctor_find_process(doctor, "vipgossipd") == 1);
+    for (size_t i = 0; i < names.count; i++)
+        visit(doctor, names.items[i], line);
 }
 
-struct advice_text doctor_quote(const struct doctor *doctor, struct advice_command command)
+const char *doctor_plural(unsigned count)
 {
-    return advice_quote(doctor->status, command, ADVICE_HERE);
-}
-
-void doctor_remedy_sudo(const struct doctor *doctor, struct doctor_line *line)
-{
-    struct advice_command command = RUN_DOCTOR;
-
-    command.needs_sudo = true;
-    doctor_remedy(line, "Run %s", doctor_quote(doctor, command).text);
-}
-
-struct advice_text doctor_advise_start(const struct doctor *doctor)
-{
-    if (doctor->status->container || !doctor->status->lacks_units)
-        return advice_start(doctor->status, ADVICE_HERE);
-    return advice_format("run %s", doctor_quote(doctor, RUN_DAEMON(nullptr)).text);
-}
-
-struct advice_text doctor_advise_restart(const struct doctor *doctor)
-{
-    return advice_restart(doctor->status, ADVICE_HERE);
-}
-
-bool doctor_can_migrate(const struct doctor *doctor, const char *program)
-{
-    return strcmp(program, "keepalived") == 0 && doctor_has_systemd(doctor);
-}
-
-void doctor_remedy_migrate(const struct doctor *doctor, struct doctor_line *line)
-{
-    const struct advice_text steps = advice_migrate(doctor->status);
-
-    if (snapshot_is_migrating(doctor->status, nullptr))
-        doctor_remedy(line, "Continue the migration: %s", steps.text);
-    else
-        doctor_remedy(line, "To replace keepalived, %s", steps.text);
-}
-
-/* The unit that contains the process is no substitute: ucarp's may be networking.service. */
-struct advice_text doctor_advise_disable(const struct doctor *doctor, const char *program)
-{
-    const char *unit =
-        strcmp(program, "keepalived") == 0 ? doctor_keepalived_unit(doctor) : program;
-
-    if (doctor->status->container || !doctor_has_unit(doctor, unit))
-        return advice_format("stop and disable %s", program);
-    return advice_format("run 'systemctl disable --now %s'", unit);
-}
-
-struct advice_text doctor_advise_setting(const struct doctor *doctor, const char *key,
-                                         const char *variable, const char *value)
-{
-    if (doctor->status->environment)
-        return advice_format("%s=%s", variable, value);
-    return advice_format("%s = \"%s\" in the %s section", key, value,
-                         doctor->conf.pool_count > 0 ? "vip or pool" : "vip");
+    return count == 1 ? "" : "s";
 }

@@ -6,15 +6,19 @@
  */
 #include "findings/runnable_remedy.h"
 
+#include "facts/access.h"
+#include "facts/files.h"
+#include "facts/processes.h"
 #include "facts/shebang.h"
-
+#include "findings/remedy.h"
 #include "text/buffer.h"
 
 #include <ctype.h>
 #include <grp.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
+#include <sys/stat.h>
 
 #define OWN_DIRECTORY "/etc/vipgossip"
 
@@ -137,12 +141,12 @@ static struct word name_copy(const char *path)
 static bool is_public(const char *path)
 {
     char name[] = "";
-    char why[DOCTOR_WHY_MAX];
+    struct doctor_barrier barrier;
     const struct passwd anyone = {.pw_name = name, .pw_uid = (uid_t)-1, .pw_gid = (gid_t)-1};
     struct stat status;
 
     return stat(path, &status) == 0 && (status.st_mode & S_IROTH) != 0 &&
-           !doctor_is_closed(path, &anyone, why);
+           !doctor_is_closed(path, &anyone, &barrier);
 }
 
 /* A script may contain a password, so its copy is public only if the script is. */

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "facts/runnable.h"
+#include "findings/line.h"
 
 /* Sets the remedy of the line's last finding, which reports the obstacle in `verdict`. */
 void runnable_remedy_add(const struct doctor *doctor, const struct runnable *verdict,

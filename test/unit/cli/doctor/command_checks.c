@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's lines, and its checks of links, addresses and settings. */
+#include "checks/conflict.h"
+#include "checks/interface.h"
+#include "checks/kernel.h"
+#include "checks/manager.h"
+#include "checks/route.h"
+#include "checks/sysctl.h"
+#include "facts/files.h"
+#include "facts/processes.h"
 #include "fixture.h"
 
 #include <setjmp.h>

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: MIT
 #include "fixture.h"
 
+#include "facts/files.h"
+#include "facts/systemd.h"
+#include "gather.h"
+
 #include <arpa/inet.h>
 #include <ftw.h>
 #include <setjmp.h>

@@ -6,7 +6,7 @@
 #ifndef DOCTOR_FIXTURE_H
 #define DOCTOR_FIXTURE_H
 
-#include "facts/model.h"
+#include "findings/line.h"
 
 /* A host with one interface, eth0, in 10.0.0.0/24: node one of two, with one VIP. */
 struct patient {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's check of connections that are kept across a planned move. */
+#include "checks/connections.h"
 #include "fixture.h"
 
 #include <errno.h>

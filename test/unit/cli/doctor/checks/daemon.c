@@ -1,7 +1,22 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's checks of the daemon, its rights and files, and its peers. */
+#include "checks/daemon.h"
+#include "checks/cloud.h"
+#include "checks/configuration.h"
+#include "checks/conflict.h"
+#include "checks/health.h"
+#include "checks/kernel.h"
+#include "checks/peers.h"
+#include "checks/privileges.h"
+#include "checks/programs.h"
+#include "checks/udp.h"
 #include "common/array.h"
+#include "facts/arp.h"
+#include "facts/processes.h"
+#include "findings/problems.h"
 #include "fixture.h"
+#include "gather.h"
+#include "shared/unit.h"
 #include "skip.h"
 
 #include <errno.h>

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* Doctor says what vipgossipd waits for during a boot. */
+#include "checks/daemon.h"
 #include "fixture.h"
+#include "shared/unit.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -42,7 +44,8 @@ static bool offers_way_out(const struct patient *patient)
 {
     struct doctor_line line = {};
 
-    assert_true(doctor_say_boot_wait(&patient->doctor, &line));
+    doctor_daemon(&patient->doctor, &line);
+    assert_non_null(strstr(line.detail, "it waits for"));
     return strstr(line.remedy, "'systemctl stop " UNIT_BOOT_ORDER "'") != nullptr;
 }
 
@@ -75,7 +78,7 @@ static void test_a_host_that_never_ran_keepalived_names_its_wait_too(void **stat
 
     lay_unit(patient, UNIT_DAEMON, QUEUED "After=network.target\n");
     lay_unit(patient, "network.target", QUEUED);
-    assert_true(doctor_say_boot_wait(&patient->doctor, &line));
+    doctor_daemon(&patient->doctor, &line);
     assert_string_equal(line.detail, "vipgossipd has not started yet: it waits for network.target");
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's verdict on real rules, in a network namespace of its own. The peer is 10.0.0.2. */
+#include "checks/firewall.h"
 #include "fixture.h"
 #include "namespace.h"
 #include "skip.h"

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* Which groups a configuration needs, and what the doctor says of the others. */
+#include "checks/groups.h"
+#include "checks/programs.h"
 #include "fixture.h"
 
 #include "launch/privilege.h"
@@ -9,6 +11,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cmocka.h>

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: MIT
 /* The remedy for a daemon that could not lock its memory depends on how it is installed. */
+#include "checks/privileges.h"
 #include "fixture.h"
+#include "gather.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

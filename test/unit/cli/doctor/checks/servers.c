@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* When doctor names dnsmasq or ntpd. integration/doctor/test_servers.py tries the remedies. */
+#include "checks/servers.h"
 #include "common/span.h"
 #include "conf/pause.h"
 #include "fixture.h"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's check of systemd units follow a VIP. */
+#include "checks/units.h"
 #include "fixture.h"
 
 #include <setjmp.h>
@@ -7,6 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cmocka.h>

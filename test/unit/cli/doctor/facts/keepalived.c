@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: MIT
 /* Doctor recognises keepalived under its other names. */
+#include "checks/conflict.h"
+#include "checks/daemon.h"
+#include "facts/processes.h"
+#include "facts/systemd.h"
 #include "fixture.h"
 
 #include "import/daemons.h"

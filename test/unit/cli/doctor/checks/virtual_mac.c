@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's check of virtual MAC addresses. */
+#include "checks/virtual_mac.h"
+#include "checks/conflict.h"
 #include "fixture.h"
 
 #include <setjmp.h>

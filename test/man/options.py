@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """The manual pages of the programs against what the programs say of themselves: the same commands
-and options.
+and options, and the same checks of the doctor.
 
 Usage: options.py MAN-DIRECTORY VIPGOSSIPD VIPGOSSIP. One line per difference; exit 1 if there is
 one.
 """
+import itertools
 import pathlib
 import re
 import subprocess
@@ -48,6 +49,20 @@ def commands(text, program):
                                set(FLAG.findall(part)) - {"socket"})
 
 
+def doctor_checks(text, program):
+    """Both lists have the same order, and the same words."""
+    def rows(item, listing):
+        return [" ".join(row.split()) for row in re.split(item, listing, flags=re.M)[1:]]
+
+    said = rows(r"^  (?=\w)", helped(program, "help", "doctor").partition("checks are:")[2])
+    written = rows(r"^\.It Cm ", text.partition("\nThe checks are:\n")[2].partition("\n.El")[0])
+    if not said:
+        yield "vipgossip help doctor lists no checks"
+    for ours, theirs in itertools.zip_longest(said, written):
+        if ours != theirs:
+            yield f"vipgossip.8: the doctor says {ours!r}, but the manual {theirs!r}"
+
+
 def nested(body):
     """The lines of the outermost list."""
     depth, kept = 0, []
@@ -60,8 +75,9 @@ def nested(body):
 
 def main():
     directory = pathlib.Path(sys.argv[1])
+    page = (directory / "vipgossip.8").read_text(encoding="utf-8")
     found = [*daemon((directory / "vipgossipd.8").read_text(encoding="utf-8"), sys.argv[2]),
-             *commands((directory / "vipgossip.8").read_text(encoding="utf-8"), sys.argv[3])]
+             *commands(page, sys.argv[3]), *doctor_checks(page, sys.argv[3])]
     for line in found:
         print(line)
     return 1 if found else 0

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """completion.py DIRECTORY: in every shell the completion knows each command and option that the
-programs in DIRECTORY tell of in their help, and no other; and the manual has every check of the
-doctor. A shell that is not installed is left out.
+programs in DIRECTORY tell of in their help, and no other. A shell that is not installed is left
+out.
 """
 import os
 import pathlib
@@ -169,16 +169,6 @@ class Completion(unittest.TestCase):
                 self.assertEqual(complete(f"vipgossip doctor -c {script}", shell), {str(script)})
                 self.assertEqual(complete(f"vipgossip decode {script}", shell), {str(script)})
         self.assertEqual(complete(f"vipgossipd -c {script}"), {str(script)})
-
-
-class Manual(unittest.TestCase):
-    def test_every_check_of_the_doctor_is_in_the_manual_in_its_order(self):
-        text = output(BUILD / "vipgossip", "help", "doctor").stdout.partition("checks are:")[2]
-        told = re.findall(r"^  (\w+)", text, re.M)
-        manual = (ROOT / "src/man/vipgossip.8").read_text(encoding="utf-8")
-        manual = manual.partition(".It Cm doctor")[2].partition(".It Fl c")[0]
-        self.assertGreaterEqual(len(told), 15)
-        self.assertEqual(re.findall(r"^\.It Cm (\w+)$", manual, re.M), told)
 
 
 if __name__ == "__main__":

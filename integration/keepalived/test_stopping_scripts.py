@@ -99,10 +99,27 @@ def test_a_check_may_not_restart_keepalived(hosts):
     assert_fails_over_with_both_daemons(hosts)
 
 
+@PREEMPTS
+def test_a_check_keeps_its_stop_but_not_its_start(hosts):
+    script = f"pidof nginx && exit 0\n{STOP}\nsleep 1\nsystemctl start keepalived\nexit 1"
+    start(hosts, [script] * 2, "interval 3")
+    for host in hosts.all:
+        said = refusal(host, "Keep any stop")
+        edited = script.replace(STOP, re.search(r"as in: (.*)", said)[1]).replace(
+            "systemctl start keepalived", re.search(r"other start to '(.*?)'", said)[1])
+        host.put(CHECK, f"#!/bin/sh\n{edited}\n", 0o755)
+    assert_fails_over_with_both_daemons(hosts)
+
+
+@PREEMPTS
 def test_a_notify_script_may_not_restart_keepalived(hosts):
-    hosts.start("notify_fault '/bin/systemctl restart keepalived'",
-                "systemctl enable --now keepalived nginx")
-    refusal(hosts.master, "try-restart")
+    script = "#!/bin/sh\ncase $3 in\nFAULT) {} ;;\nesac\n"
+    start(hosts, ["pidof nginx"] * 2, "interval 3", "notify /etc/keepalived/notify")
+    for host in hosts.all:
+        host.put("/etc/keepalived/notify", script.format("systemctl restart keepalived"), 0o755)
+        remedy = re.search(r"to '(.*?)'", refusal(host, "notify:3 starts keepalived"))[1]
+        host.put("/etc/keepalived/notify", script.format(remedy), 0o755)
+    assert_fails_over_with_both_daemons(hosts)
 
 
 def test_a_check_must_replace_a_real_server_that_stops_keepalived(hosts):

@@ -20,12 +20,13 @@ static const char *place_of(const struct stop *stop)
     return stop->place[0] != '\0' ? stop->place : "its command";
 }
 
-static struct stops find_stops(const struct conf *conf, const struct conf_words *command)
+static struct stops find_stops(const struct conf *conf, const struct conf_words *command,
+                               enum stops_scope scope)
 {
     const char *words[CONF_ARGUMENTS_MAX + 1] = {};
 
     (void)conf_arguments(conf, command, words);
-    return stops_find(words, STOPS_PLAIN);
+    return stops_find(words, scope);
 }
 
 static bool accept_start(const char *section, const char *name, const struct stop *start, FILE *err)
@@ -34,9 +35,8 @@ static bool accept_start(const char *section, const char *name, const struct sto
            CLI_FAIL(false, err,
                     "%s %s: %s starts keepalived. After the migration, two hosts would then have "
                     "the VIP.\n"
-                    "Change a restart, or a stop and a start, to 'systemctl try-restart "
-                    "keepalived', which starts no stopped keepalived. Change any other start to "
-                    "'true'.",
+                    "Keep any stop. Change a restart to 'systemctl try-restart keepalived', which "
+                    "starts no stopped keepalived. Change any other start to 'true'.",
                     section, name, place_of(start));
 }
 
@@ -44,7 +44,7 @@ static bool accept_start(const char *section, const char *name, const struct sto
  * stopped keepalived depended on neither. */
 static bool accept_check(const struct conf *conf, const struct conf_check *check, FILE *err)
 {
-    const struct stops found = find_stops(conf, &check->target);
+    const struct stops found = find_stops(conf, &check->target, STOPS_PLAIN);
     bool ret = accept_start("check", check->name, &found.start, err);
 
     if (found.silent.is_found)
@@ -63,12 +63,14 @@ static bool accept_check(const struct conf *conf, const struct conf_check *check
     return ret;
 }
 
+/* A notify script chooses by its arguments as a matter of course. */
 static bool accept_notifies(const struct conf *conf, const struct conf_vip *vip, FILE *err)
 {
     bool ret = true;
 
     for (unsigned i = 0; i < vip->notify_count; i++) {
-        const struct stops found = find_stops(conf, &conf->notifies[vip->notify_first + i].exec);
+        const struct stops found =
+            find_stops(conf, &conf->notifies[vip->notify_first + i].exec, STOPS_EVERYWHERE);
 
         ret &= accept_start("notify script of vip", vip->name, &found.start, err);
     }

@@ -20,7 +20,13 @@ static bool begins(const struct shell *shell, const char *text)
     return strncmp(shell->at, text, strlen(text)) == 0;
 }
 
-/* Reads a word. Nothing ends it within quotes or a command substitution. */
+static void append(char word[static SHELL_WORD_BYTES], size_t *length, char character)
+{
+    if (*length + 1 < SHELL_WORD_BYTES)
+        word[(*length)++] = character;
+}
+
+/* Reads a word. Nothing ends it within quotes or a command substitution. Backticks become $(). */
 static void read_word(struct shell *shell, char ret[static SHELL_WORD_BYTES])
 {
     size_t length = 0;
@@ -34,6 +40,10 @@ static void read_word(struct shell *shell, char ret[static SHELL_WORD_BYTES])
         last = take(shell);
         if (last == quote || (quote == '\0' && strchr("\"'`", last) != nullptr)) {
             quote = (char)(last == quote ? '\0' : last);
+            if (quote == '`')
+                append(ret, &length, '$');
+            if (last == '`')
+                append(ret, &length, quote == '`' ? '(' : ')');
             continue;
         }
         if (last == '\\' && quote != '\'' && *shell->at != '\0')
@@ -42,8 +52,7 @@ static void read_word(struct shell *shell, char ret[static SHELL_WORD_BYTES])
             depth++;
         else if (quote == '\0' && last == ')')
             depth--;
-        if (length + 1 < SHELL_WORD_BYTES)
-            ret[length++] = last;
+        append(ret, &length, last);
     }
     ret[length] = '\0';
 }

@@ -15,6 +15,7 @@
 #include "text/textfile.h"
 
 #include <fnmatch.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -30,8 +31,10 @@ constexpr unsigned DEPTH_MAX = 8;   /* of scripts and inline code */
 #define KILLERS  "kill killall pkill "
 #define MANAGERS "systemctl service rc-service invoke-rc.d snap supervisorctl monit docker podman "
 #define NAMES    "keepalived keepalived.service snap.keepalived.daemon "
+#define SHELLS   "@(?(*/)?(ba|da)sh|source|.)"
 /* The options with which kill and its relatives still end the process. */
-#define ENDING_OPTIONS "-9 -15 -KILL -TERM -SIGKILL -SIGTERM -f -q -u -v -w -x "
+#define ENDING_SIGNAL  "?(-)@(9|15|?(SIG)@(KILL|TERM))"
+#define ENDING_OPTIONS "-f -q -u -v -w -x "
 
 struct search {
     struct arena arena;
@@ -91,6 +94,13 @@ static struct stops read_order(const char *const *words)
                           .stays_away = stops};
 }
 
+static bool is_ending_option(const char *const *option)
+{
+    if (value_is_in("-s --signal ", *option))
+        return option[1] != nullptr && matches(ENDING_SIGNAL, option[1]);
+    return value_is_in(ENDING_OPTIONS, *option) || matches(ENDING_SIGNAL, *option);
+}
+
 /* Reads `killall keepalived`, `kill $(pidof keepalived)` or `... | xargs kill`. Those fail if
  * keepalived is not running, unless a manager or `xargs -r` runs them. */
 static struct stops read_kill(const char *const *words)
@@ -100,7 +110,7 @@ static struct stops read_kill(const char *const *words)
     bool succeeds = false;
 
     for (; *words != nullptr && !(kills && ends_stage(*words)); words++) {
-        if (kills && **words == '-' && !value_is_in(ENDING_OPTIONS, *words))
+        if (kills && **words == '-' && !is_ending_option(words))
             return (struct stops){};
         kills |= value_is_in(KILLERS, basename(*words));
         succeeds |= value_is_in(MANAGERS "-r --no-run-if-empty ", basename(*words));
@@ -119,7 +129,7 @@ static bool runs_daemon(const char *const *words, const char *before)
     const char *next = words[1] != nullptr ? words[1] : "";
 
     return matches("?(sudo|exec|nohup|setsid)", basename(before)) &&
-           (matches("*bin/keepalived", *words) ||
+           (matches("*([!=])bin/keepalived", *words) ||
             (strcmp(*words, "keepalived") == 0 && next[0] == '-')) &&
            !matches("@(-[hv]|--help|--version|--signum*)", next) &&
            !has_word(words, "-t --config-test ");
@@ -131,7 +141,7 @@ static const char *find_file(struct search *search, const char *word, const char
 {
     if (word[0] == '/')
         return word;
-    if (strchr(word, '/') == nullptr)
+    if (strchr(word, '/') == nullptr && !matches(SHELLS, before))
         return strcmp(basename(before), "env") == 0 ? local_find_program(&search->arena, word)
                                                     : nullptr;
     if (search->open_count == 0)
@@ -152,7 +162,7 @@ static struct stops search_file(struct search *search, const char *word, const c
 
     if (path == nullptr || stat(path, &status) < 0 || !S_ISREG(status.st_mode) ||
         status.st_size == 0 || include_is_same(path, search->open, search->open_count) ||
-        ((status.st_mode & S_IXUSR) == 0 && !matches("@(?(*/)?(ba|da)sh|source|.|-?)", before)) ||
+        ((status.st_mode & S_IXUSR) == 0 && !matches("@(" SHELLS "|-?)", before)) ||
         search->file_count++ >= FILES_MAX)
         return ret;
     char *text = malloc(SCRIPT_BYTES);
@@ -176,7 +186,10 @@ static struct stops read_program(struct search *search, const char *const *words
         return read_order(words);
     if (matches("+([A-Za-z0-9_])=$(*)", *words))
         return search_text(search, strchr(*words, '(') + 1, nullptr);
-    if (matches("@(-*([a-z])c|--command|eval)", before))
+    if (matches("--command=*", *words))
+        return search_text(search, strchr(*words, '=') + 1, nullptr);
+    if (matches("@(-*([a-z])c|--command|eval)", before) ||
+        (strcmp(before, "--") == 0 && strchr(*words, ' ') != nullptr))
         ret = search_text(search, *words, nullptr);
     else if (**words == '$')
         ret = read_order(words);
@@ -207,7 +220,8 @@ static struct stops read_command(struct search *search, const char *const *words
 struct command {
     struct shell_command read;
     const char *words[SHELL_WORDS_MAX + 1];
-    bool may_open_function; /* a brace that follows this command does */
+    char function[SHELL_WORD_BYTES]; /* the name, if `opens_function` */
+    bool may_open_function;          /* a brace that follows this command does */
     bool opens_function;
 };
 
@@ -220,6 +234,9 @@ static bool next_command(struct shell *shell, struct command *command)
         command->words[i] = i < command->read.count ? command->read.words[i] : nullptr;
     const bool is_definition = strcmp(command->words[0], "function") == 0;
 
+    if (!value_is_in("( ) { ", command->words[0]))
+        (void)snprintf(command->function, sizeof(command->function), "%s",
+                       command->read.words[is_definition && command->read.count > 1 ? 1 : 0]);
     command->opens_function =
         (is_definition || command->may_open_function) && has_word(command->words, "{ ");
     command->may_open_function = is_definition || strcmp(command->words[0], ")") == 0;
@@ -234,17 +251,6 @@ static bool chooses_by_argument(const struct command *command, const char *text)
     return has_word(command->words, "$1 $3 ") && has_word(command->words, "= == ");
 }
 
-static bool has_several_jobs(const char *text)
-{
-    struct shell shell = {.at = text};
-    struct command command = {};
-
-    while (next_command(&shell, &command))
-        if (chooses_by_argument(&command, text))
-            return true;
-    return false;
-}
-
 static void skip_block(struct shell *shell)
 {
     struct command command = {};
@@ -254,6 +260,48 @@ static void skip_block(struct shell *shell)
             depth++;
         else if (value_is_in("fi esac done } ", command.words[0]))
             depth--;
+}
+
+/* Returns the words outside the blocks that a script chooses by its arguments, with a blank around
+ * each. Returns nullptr if the script has no such block. The caller frees the list. */
+static char *list_plain_words(const char *text)
+{
+    struct shell shell = {.at = text};
+    struct command command = {};
+    bool has_several_jobs = false;
+    char *ret = nullptr;
+    size_t size = 0;
+    FILE *list = open_memstream(&ret, &size);
+
+    if (list == nullptr)
+        return nullptr;
+    while (next_command(&shell, &command)) {
+        if (chooses_by_argument(&command, text)) {
+            has_several_jobs = true;
+            skip_block(&shell);
+            continue;
+        }
+        for (const char *const *word = command.words; *word != nullptr; word++)
+            (void)fprintf(list, " %s ", *word);
+    }
+    if (fclose(list) == 0 && has_several_jobs)
+        return ret;
+    free(ret);
+    return nullptr;
+}
+
+/* Returns true for a block that the script chooses by its arguments, and for a function that only
+ * such blocks call. The first mention of a function is its definition. */
+static bool is_another_job(const struct command *command, const char *text, const char *plain_words)
+{
+    char name[SHELL_WORD_BYTES + 2];
+
+    if (!command->opens_function)
+        return chooses_by_argument(command, text);
+    (void)snprintf(name, sizeof(name), " %s ", command->function);
+    const char *definition = strstr(plain_words, name);
+
+    return definition == nullptr || strstr(definition + 1, name) == nullptr;
 }
 
 /* Returns true if the next command, apart from messages, is `exit` with an error. Also returns true
@@ -312,12 +360,11 @@ static struct stops search_text(struct search *search, const char *text, const c
 
     if (search->depth == DEPTH_MAX)
         return ret;
-    /* Any function of such a script may belong to another of its jobs. */
-    const bool skips = search->scope == STOPS_PLAIN && has_several_jobs(text);
+    char *plain_words = search->scope == STOPS_PLAIN ? list_plain_words(text) : nullptr;
 
     search->depth++;
     while (next_command(&shell, &command)) {
-        if (skips && (command.opens_function || chooses_by_argument(&command, text))) {
+        if (plain_words != nullptr && is_another_job(&command, text, plain_words)) {
             skip_block(&shell);
             continue;
         }
@@ -330,6 +377,7 @@ static struct stops search_text(struct search *search, const char *text, const c
         ret.stays_away |= found.stays_away;
     }
     search->depth--;
+    free(plain_words);
     return ret;
 }
 

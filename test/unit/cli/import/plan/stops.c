@@ -138,6 +138,9 @@ static void test_a_stop_that_ends_in_success_is_found(void **state)
         "pidof nginx || pgrep keepalived | xargs -r kill",
         "down() { " STOP "; }\nexit 1",
         "if [ \"$1\" = -v ]; then set -x; fi\npidof nginx || { " STOP "; }",
+        "log() { if [ \"$1\" = err ]; then logger x; fi; }\ndown() { " STOP "; }\nfalse || down",
+        "function down { " STOP "; }\nmain() { down; }\ncase $1 in -v) set -x;; esac\nmain",
+        DEAD "kill -s TERM $(pidof keepalived); fi; exit 0",
     };
 
     assert_each(state, scripts, ARRAY_SIZE(scripts), SILENT);
@@ -156,6 +159,10 @@ static void test_no_wrapper_hides_a_stop(void **state)
         "echo secret | sudo -S " STOP,
         "echo secret |\n sudo -S " STOP,
         "OUT=$(" STOP " 2>&1)",
+        "OUT=`" STOP "`",
+        "su --command='" STOP "'",
+        "bash -c -- '" STOP "'",
+        "KEEPALIVED=/usr/sbin/keepalived " STOP,
         "busybox pkill -u root keepalived; exit 0",
     };
 
@@ -205,6 +212,7 @@ static void test_what_stops_no_keepalived_is_accepted(void **state)
         "echo \"$(date) " STOP "\" | tee -a /var/log/check",
         "systemctl reload keepalived",
         "systemctl enable keepalived",
+        "DAEMON=/usr/sbin/keepalived",
         "pidof /usr/sbin/keepalived && /usr/sbin/keepalived --version",
         "flock /run/lock/keepalived systemctl stop nginx",
         "sudo -u keepalived systemctl restart nginx",
@@ -235,6 +243,7 @@ static void test_the_failure_of_a_helper_must_reach_the_check(void **state)
 
     assert_string_equal(strrchr(found.silent.place, '/'), "/helper:2");
     assert_int_equal(judge(folder, "pidof nginx || { $DIR/helper; exit 1; }"), FAILS);
+    assert_int_equal(judge(folder, "cd /etc/keepalived; pidof nginx || sh helper"), SILENT);
     assert_int_equal(judge(folder, "[ -x ./helper ] && pidof nginx"), HARMLESS);
     write_script(folder->helper, STOP "; exit 1");
     assert_int_equal(judge(folder, "pidof nginx || ./helper"), FAILS);

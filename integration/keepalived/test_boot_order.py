@@ -149,7 +149,7 @@ def test_doctor_names_the_way_out_of_a_stalled_boot_once_the_peer_is_dead(make_h
     migrate(hosts, "migrate", {f"{UNITS}/gate.service": GATE + ENABLED,
                                **drop_in("keepalived.service", "After=gate.service")},
             "gate" if wait == "gate.service" else "")
-    if wait == "startup delay":  # as 1.6.6 wrote it
+    if wait == "startup delay":  # as an earlier import wrote it
         host.shell(f"sed -i 's,/bin/true,/bin/sleep 600,' {ORDER}")
     boot_until_the_gate(host)
     hosts.wait_served("n2")

@@ -155,7 +155,7 @@ def test_the_package_is_upgraded_and_downgraded(old, new, fleet, load, keep):
         host.write("cluster.key", "A" * 43 + "=\n")
         # The new version makes the file private, and the old daemon must still read it.
         host.write("vipgossip.conf", f'''cluster = "web"
-            check "login" {{ exec = {{"/bin/true", "secret"}}  interval = "10s"  timeout = "10s" }}
+            check "up" {{ exec = "/bin/true"  interval = "10s"  timeout = "10s" }}
             node "{name}" {{ priority = {fleet.host_vars(int(name[1:]))["vipgossip_priority"]} }}
             vip "web" {{ address = "{ansible.VIP}"  {setting} }}\n''', 0o644)
         paste(host, old, f"{install}systemctl restart vipgossipd")
@@ -177,11 +177,11 @@ def test_the_collection_upgrades_and_downgrades(old, new, fleet, load, keep):
     inventory.parent.mkdir()
     vip = {"name": "web", "address": ansible.VIP, **({"keep_connections": keep} if keep else {})}
 
-    def play(release, playbook, **variables):
+    def play(release, playbook):
         shutil.rmtree(folder, ignore_errors=True)
         shutil.copytree(release, folder)
         inventory.write_text(json.dumps(
-            fleet.vary(vipgossip_release=str(folder), vipgossip_vips=[vip], **variables)))
+            fleet.vary(vipgossip_release=str(folder), vipgossip_vips=[vip])))
         commands = pages.block(PAGE, "ansible-galaxy").replace(".upgrade", f".{playbook}")
         done = fleet.controller.run(
             "setsid", "-w", "sh", "-c", 'echo | sh -ec "$0"',
@@ -196,10 +196,9 @@ def test_the_collection_upgrades_and_downgrades(old, new, fleet, load, keep):
     play(old, "deploy")
     files = fleet.files()
     with load("upgrade", fleet.watch, ansible.VIP, keep):
-        play(new, "upgrade", vipgossip_startup_delay="1s")
-    assert all("startup_delay" in fleet.files()[name, "vipgossip.conf"] for name in fleet.hosts)
+        play(new, "upgrade")
     with load("downgrade", fleet.watch, ansible.VIP, keep):
-        play(old, "upgrade", vipgossip_startup_delay="1s")
+        play(old, "upgrade")
     assert fleet.files() == files
 
 
@@ -210,6 +209,10 @@ def settle_stack(site, release):
         return view and (view["status"], view["starting"], view["version"], len(view["nodes"])) == (
             "ok", False, version(release), len(site.all))
     docker_hosts.until(lambda: all(map(is_well, site.all)), "all is well")
+
+
+def with_values(variables):
+    return dict(re.findall(r"(?m)^(\w+)=(.+)$", variables))
 
 
 def deploy(site, release):
@@ -234,7 +237,7 @@ def test_the_stack_is_upgraded_and_downgraded(old, new, load, keep):
                    f"--publish mode=host,published={PORT},target={PORT} "
                    f"-e 'NODE={{{{.Node.Hostname}}}}' --entrypoint busybox {pool.IMAGE} "
                    f"sh -c 'exec vg-answer $NODE {PORT}'")
-        # The previous release's quick start, whose settings are only in that shell.
+        # These settings exist only in the shell of the first deploy.
         shutil.copy(old / "stack.yml", manager.root() / "root")
         manager.sh(f"""head -c 32 /dev/urandom | base64 | docker secret create vipgossip.key -
             export VIPGOSSIP_IMAGE=localhost:0/vipgossip:{version(old)}
@@ -243,11 +246,11 @@ def test_the_stack_is_upgraded_and_downgraded(old, new, load, keep):
             docker stack deploy -c stack.yml vipgossip""")
         settle_stack(site, old)
         query, stack = pages.block(PAGE, "docker service inspect"), artifacts.stack().read_text()
-        settings = manager.sh(query)
-        for name, value in re.findall(r"(?m)^(\w+)=(.+)$", settings):
+        settings = with_values(manager.sh(query))
+        for name, value in settings.items():
             stack = re.sub(rf"(?m)^( +{name}):.*", rf'\1: "{value}"', stack)
         manager.sh("cat >stack.yml", stack.encode())
         for step, release in (("upgrade", new), ("downgrade", old)):
             with load(step, site.watch, quick_start.VIP, keep):
                 deploy(site, release)
-            assert manager.sh(query) == settings
+            assert with_values(manager.sh(query)) == settings

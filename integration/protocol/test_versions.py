@@ -7,12 +7,13 @@ import pathlib
 import re
 import shutil
 import signal
+import subprocess
 import time
 
 import pytest
 
 from lab import cluster as lab
-from lab import earlier, moves, network, paths, safety, timing
+from lab import earlier, moves, network, paths, safety, timing, wire
 from lab.cluster import remember
 
 LEASE_MS = 400
@@ -219,22 +220,25 @@ def test_what_a_node_keeps_is_read_by_the_other_version(mixed, programs, version
     cluster.settle("n1", seconds=30)
 
 
-@timing.sensitive()
-def test_the_earlier_version_ignores_the_boot_note_and_the_delay_of_a_peer(mixed, programs):
-    cluster = mixed(["this", "earlier"])
-    node = cluster["n1"]
-    node.stop_cleanly()
-    cluster.wait_holder("n2")
-    node.socket.with_name("control.sock.held").unlink()  # as after a reboot
-    cluster.start("n1").wait_agreed("n2")
-    cluster.wait_until(lambda: node.status()["vips"][0]["delays"], "n1 waits after its boot")
-    with safety.critical():
-        cluster.quiet(3, lambda: cluster.holders() == {"n2"})
-    peer = cluster["n2"].status()
-    assert peer["vips"][0]["standbys"] == 1 and not peer["counters"]["drops"].get("malformed")
-    note = (node.state / "boot").read_text()
-    exchange(cluster, "n1", programs["earlier"])
-    assert (node.state / "boot").read_text() == note
+@pytest.mark.parametrize("version", VERSIONS)
+def test_each_version_gets_bare_renewals_from_the_other(mixed, version):
+    """A node that did not accept them would keep requesting the whole record [SPEC R16]."""
+    cluster = mixed([version, other(version)])
+    sender, receiver = cluster["n1"], cluster["n2"]
+
+    def is_renewal(datagram):
+        done = subprocess.run(
+            [receiver.programs / "vipgossip", "decode", "--config", receiver.file],
+            input=datagram.hex(), capture_output=True, text=True, timeout=20, check=True)
+        return "record still valid" in done.stdout
+
+    def are_all_renewals():
+        sent = [datagram for source, _, datagram in wire.capture(cluster.net, "n1", 10)
+                if source == sender.host.v4]
+        return len(sent) >= 3 and all(map(is_renewal, sent))
+
+    cluster.wait_until(are_all_renewals, "n1 sends only renewals", 30)
+    assert receiver.sees("n1")["state"] == "alive"
 
 
 @pytest.mark.parametrize("is_container", (False, True), ids=("host", "container"))

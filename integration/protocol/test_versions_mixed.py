@@ -161,12 +161,12 @@ def test_a_drain_moves_every_vip_and_keeps_its_connections(mixed, keys):
 
 
 @pytest.mark.root("keep connections")
-def test_without_keep_connections_the_release_of_the_drained_node_decides(mixed, first):
+def test_without_keep_connections_a_drain_resets_them(mixed):
     cluster = mixed(2, web={})
     talk = connect(cluster)
     assert cluster["n1"].tool("drain").returncode == 0
     assert_serves_alone(cluster, "n2")
-    assert talk.ask() == ("n1" if first == OLD else moves.RESET)
+    assert talk.ask() == moves.RESET
 
 
 @pytest.mark.parametrize("late, serving", [("n1", "n2"), ("n2", "n1")])

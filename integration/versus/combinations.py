@@ -13,7 +13,6 @@ from versus.steps import (
     end_container, fix_service, forget_arp, forwarding, freeze, from_now, ip, kill, power_off,
     reload, signal_container, start, start_container, stop, take, undrain, wait)
 
-# Without keep_connections, only 1.6.6 keeps connections in a drain, so the drains here set it.
 Situation = functools.partial(model.Situation, baselines=(KEEPALIVED, PREVIOUS),
                               needs_previous=True)
 

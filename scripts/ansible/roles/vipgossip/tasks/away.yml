@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Moves the VIPs of this node to others, and keeps them there until back.yml. Where no other node
-# takes one, all is as before and the run ends. Connections are not waited for: in a longer
-# wait, the previous release would keep them even for a database.
+# takes one, all is as before and the run ends. Kept connections are not waited for, because
+# they survive a restart of the daemon.
 ---
 - name: Hand over the VIPs
   when:

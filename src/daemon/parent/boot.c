@@ -56,8 +56,7 @@ static uint64_t find_boot(const char *path, const struct boot_signs *signs)
         return signs->now_ns;
     if (strcmp(boot_id, signs->boot_id) == 0 && booted_ns <= signs->now_ns)
         return booted_ns;
-    /* A version that writes no note may have served since the reboot. */
-    return signs->has_held ? 0 : signs->now_ns;
+    return signs->now_ns;
 }
 
 uint64_t boot_begin(const char *state_dir, const struct boot_signs *signs)

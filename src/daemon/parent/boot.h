@@ -14,7 +14,6 @@ struct boot_signs {
     uint64_t now_ns;      /* CLOCK_BOOTTIME */
     bool has_new_run_dir; /* no earlier run has used the runtime directory */
     bool is_in_container; /* any restart may then empty that directory */
-    bool has_held;        /* an earlier run has held a VIP under this boot id */
 };
 
 /* Returns the time of the boot, even if the daemon has restarted since, or 0 if the host has not

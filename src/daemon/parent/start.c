@@ -318,8 +318,7 @@ static void load_boot(struct parent *parent)
         (void)snprintf(path, sizeof(path), "%s.held", conf->control_socket);
     (void)boot_id_read(boot_id);
     signs.has_new_run_dir = access(path, F_OK) < 0;
-    signs.has_held = held_begin(&parent->held_file, path);
-    setup->is_booting = signs.has_held ? 0 : 1;
+    setup->is_booting = held_begin(&parent->held_file, path) ? 0 : 1;
     setup->booted_ns = boot_begin(conf->state_dir, &signs);
     if (setup->booted_ns == signs.now_ns && conf->startup_delay_ns != 0)
         log_info("the host has booted: this node claims no VIP for %.1f s (startup_delay)",

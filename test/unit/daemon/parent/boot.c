@@ -77,12 +77,6 @@ static void test_a_hidden_boot_id_is_the_same_at_each_start(void **)
     assert_int_equal(START("", 30, NEW_RUN_DIR), 30);
 }
 
-static void test_an_upgrade_after_a_reboot_with_the_previous_version_is_no_boot(void **)
-{
-    write_note("vipgossip-boot 1 5 a\n");
-    assert_int_equal(START("b", 10, .has_held = true), 0);
-}
-
 static void test_a_time_in_the_future_does_not_prolong_the_wait(void **)
 {
     write_note("vipgossip-boot 1 999999999999999999999999 a\n");
@@ -130,7 +124,6 @@ int main(void)
         TEST(test_a_restart_keeps_the_time_of_the_boot),
         TEST(test_a_new_run_dir_shows_a_boot_except_in_an_application_container),
         TEST(test_a_hidden_boot_id_is_the_same_at_each_start),
-        TEST(test_an_upgrade_after_a_reboot_with_the_previous_version_is_no_boot),
         TEST(test_a_time_in_the_future_does_not_prolong_the_wait),
         TEST(test_the_run_dir_decides_if_the_note_is_damaged),
         TEST(test_a_note_that_cannot_be_replaced_does_not_make_a_restart_wait),

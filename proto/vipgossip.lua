@@ -41,7 +41,7 @@ local TOTAL_MAX = {chunk = 3 + 18 * 64 + 38 * 262144, inventory = 65536}
 -- field has} else.
 local RANGES = {
     ["record.interval"] = {10, 10000}, ["record.next"] = {0, 100000}, ["record.flags"] = {0, 31},
-    ["record.understands"] = {0, 255}, ["record.contact"] = {0, 0xFFFFFFFFFF},
+    ["record.states"] = {0, 255}, ["record.contact"] = {0, 0xFFFFFFFFFF},
     ["record.delay"] = {0, 0xFFFFF},
     ["pace.next"] = {1, 100000}, ["vip.priority"] = {1, 255}, ["vip.lease"] = {0, 60000},
     ["vip.kept"] = {0, 65535}, ["vip.assigned"] = {0, 3}, ["item.key_id"] = {0, 255},
@@ -93,8 +93,7 @@ field(ProtoField.uint8, "record.flags", "Flags", base.HEX)
 for _, flag in ipairs(FLAGS) do
     field(ProtoField.bool, "flag." .. (flag[3] or flag[1]), flag[1], 8, nil, flag[2])
 end
-field(ProtoField.uint8, "record.understands",
-      "Understands (1: renewals, 4: a pace, 8: fast rounds, 32: waits, 64: lists)", base.HEX)
+field(ProtoField.uint8, "record.states", "States (16: deaf, 128: sole holder)", base.HEX)
 field(ProtoField.bytes, "record.anchor", "Anchor of the chain that renews it")
 field(ProtoField.uint32, "record.epoch", "Epoch of routed VIPs")
 field(ProtoField.uint32, "record.failed_check", "Id of the check that failed last", base.HEX)
@@ -468,7 +467,7 @@ local function dissect_record(outer, tree)
         end
         if elements > 9 then dissect_swarm(cursor, subtree) end
         if elements > 10 then dissect_link(cursor, subtree) end
-        if elements > 11 then add_integer(cursor, subtree, "record.understands") end
+        if elements > 11 then add_integer(cursor, subtree, "record.states") end
         if elements > 12 then
             subtree:add(fields["record.anchor"], cursor:bytes(TOKEN_BYTES, TOKEN_BYTES))
         end

@@ -305,7 +305,7 @@ def bad_records():
                 _changed(lambda all_: all_ + [NO_SWARM, NO_LINK] + [0] * 54))
     yield from swarms()
     yield from links()
-    yield from understanding()
+    yield from author_states()
     yield from foreign_records()
 
 
@@ -384,20 +384,20 @@ def links():
                     _changed(lambda all_, value=value: all_ + [NO_SWARM, value]))
 
 
-def understanding():
-    """[SPEC F3] The last element of this version."""
-    for value in (1, 2, 255):
-        yield _pass(f"an author that understands {value}", ["F3"], _record(understands=value))
+def author_states():
+    """[SPEC F3] Elements 11 and later. The previous release adds 111 to the states."""
+    for value in (16, 128, 111, 255):
+        yield _pass(f"states: {value}", ["F3"], _record(states=value))
     link = {"vip": VIP, "own": MAC, "seen": 0, "verifies": 0, "misses": 0, "other": 0}
-    yield _pass("what is understood, of a swarm and of a link", ["F3", "F7", "F8"],
-                _record(understands=1, swarm=SWARM, link=link))
-    yield _pass("an author that understands nothing, at length", ["F3"],
+    yield _pass("states, a swarm and a link", ["F3", "F7", "F8"],
+                _record(states=16, swarm=SWARM, link=link))
+    yield _pass("no states, at length", ["F3"],
                 _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0]))
     for value in (256, None, True, [], b"1"):
-        yield _fail(f"what is understood: {_text(value)}", ["F3"],
+        yield _fail(f"states: {_text(value)}", ["F3"],
                     _changed(lambda all_, value=value: all_ + [NO_SWARM, NO_LINK, value]))
     yield _pass("a record with the anchor of a chain", ["F3", "K8"],
-                _record(understands=1, anchor=bytes(range(12))))
+                _record(anchor=bytes(range(12))))
     yield _pass("no anchor, at length", ["F3"],
                 _changed(lambda all_: all_ + [NO_SWARM, NO_LINK, 0, bytes(12)]))
     for value in (7, None, bytes(11), bytes(13)):

@@ -323,14 +323,14 @@ def renewal():
     story = Story("a record is signed, signed with a chain, and renewed", ["K8", "R16", "I9"])
     story.renews(True)
     for seq, length in ((10, 1), (11, 1), (12, 1), (13, 1), (14, 1), (266, 1), (267, 1)):
-        story.says(own_record("swarm-2", seq=seq, understands=1)).sends("swarm-1", {}, length)
+        story.says(own_record("swarm-2", seq=seq)).sends("swarm-1", {}, length)
     story.about("the whole of it").sends("swarm-1", {"whole": True}, 1)
     story.about("another node").sends("swarm-3", {"answer": f"{5:016x}", "next_ms": 800}, 1)
     story.about("it says something else").says(own_record(
-        "swarm-2", seq=268, understands=1, flags=0)).sends("swarm-1", {}, 1)
+        "swarm-2", seq=268, flags=0)).sends("swarm-1", {}, 1)
     story.renews(False)
     for seq in (269, 270):
-        story.says(own_record("swarm-2", seq=seq, understands=1, flags=0))
+        story.says(own_record("swarm-2", seq=seq, flags=0))
         story.sends("swarm-1", {}, 1)
     yield story
     yield from renewals_received()
@@ -340,7 +340,7 @@ def renewals_received():
     peer, other = Peer(), Peer("swarm-3")
     author = (ID["swarm-1"], INCARNATIONS["swarm-1"])
     tokens = peer.keyring.chain(author, 10)
-    data = records.encode(own_record("swarm-1", understands=1, anchor=tokens[0]))
+    data = records.encode(own_record("swarm-1", anchor=tokens[0]))
     signed = peer.keyring.sign(keys.PURPOSE_RECORD, data)
 
     def renewed(steps, token=None):

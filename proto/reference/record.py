@@ -13,7 +13,7 @@ ASSIGNED_MAX = 3
 MAC_MAX = 2**48 - 1
 MAC_GROUP = 2**40
 CONTACT_MAX = 2**40 - 1
-CONTACT_UNUSED = 0x80
+CONTACT_UNUSED = 0xE0
 TRAITS = {"has_webhook": 1, "may_promote": 2}
 DELAY_MAX = 2**20 - 1
 
@@ -39,7 +39,7 @@ VIP_NUMBERS = (
 # (key, most) of the optional elements, whose default is 0.
 VIP_APPENDED = (("kept", KEPT_MAX), ("assigned", ASSIGNED_MAX), ("service", ID_MAX),
                 ("waiting_since", ID_MAX), ("shortfall", 255), ("global", 1))
-UNDERSTANDS_MAX = 255
+STATES_BITS_MAX = 255
 STATES = ("standby", "claiming", "holding", "releasing", "fault")
 READINESS = ("no", "only if vacant", "yes")
 MODES = ("available", "quorum")
@@ -149,8 +149,8 @@ def decode(data):
         link = _decode_link(reader)
         record.update({"link": link} if link else {})
     if count > listed + 2:
-        understands = reader.integer(0, UNDERSTANDS_MAX)
-        record.update({"understands": understands} if understands else {})
+        states = reader.integer(0, STATES_BITS_MAX)
+        record.update({"states": states} if states else {})
     if count > listed + 3:
         anchor = reader.string(TOKEN_BYTES, TOKEN_BYTES)
         record.update({"anchor": anchor} if any(anchor) else {})
@@ -209,7 +209,7 @@ def _appended(record):
     """Up to the last element that says something [SPEC F6]."""
     swarm, link = record.get("swarm"), record.get("link")
     anchor, epoch = record.get("anchor"), record.get("epoch", 0)
-    appended = [[0, 0, []], [0, 0, 0], record.get("understands", 0), anchor or bytes(TOKEN_BYTES),
+    appended = [[0, 0, []], [0, 0, 0], record.get("states", 0), anchor or bytes(TOKEN_BYTES),
                 epoch, record.get("failed_check", 0), record.get("inventory", 0)]
     if swarm:
         appended[0] = [swarm["availability"] + 4 * swarm["word"], swarm["index"],

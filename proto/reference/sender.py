@@ -44,7 +44,7 @@ class OwnRecord:
         """Renewed if it says what it said, else signed; with a chain if it says so again."""
         if self.record is not None and record["seq"] == self.record["seq"] + self.steps:
             return
-        lasts = (renews and record.get("understands", 0) & 1 and self.record is not None
+        lasts = (renews and self.record is not None
                  and dict(record, seq=0) == dict(self.record, seq=0))
         if lasts and self._chain and record["seq"] - self.record["seq"] <= keys.CHAIN_STEPS:
             self.steps = record["seq"] - self.record["seq"]
@@ -69,8 +69,7 @@ class OwnRecord:
 
 
 class Sender:
-    """Beside a Receiver, whose stored records it relays. `renews`: every other node understands
-    renewals."""
+    """Beside a Receiver, whose stored records it relays. `renews`: it may send renewals."""
 
     def __init__(self, receiver, own_record):
         self.receiver = receiver

@@ -108,7 +108,7 @@ class Story:
         return self.knows({name: {"incarnation": 0} for name in names})
 
     def renews(self, value):
-        """From now on every other node understands renewals, or not."""
+        """From now on the node may send renewals, or not."""
         return self._sets({"renews": value})
 
     def says(self, record):

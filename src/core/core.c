@@ -146,7 +146,6 @@ void core_init(struct core *core, const struct core_config *config, struct mono 
     core->record.seq = 1;
     core->record.interval_ms = (uint32_t)(config->interval_ns / NS_PER_MS);
     core->record.config = config->config;
-    core->record.capabilities = RECORD_CAPABILITIES_ALL;
     core->record.has_takes = true;
     core->record.has_pause = true;
     core->record.vip_count = config->vip_count;

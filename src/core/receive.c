@@ -19,8 +19,7 @@
 static bool means_the_same(const struct record *a, const struct record *b)
 {
     if (a->flags != b->flags || a->config != b->config || a->vip_count != b->vip_count ||
-        a->unheard_count != b->unheard_count ||
-        ((a->capabilities ^ b->capabilities) & RECORD_DEAF) != 0)
+        a->unheard_count != b->unheard_count || ((a->states ^ b->states) & RECORD_DEAF) != 0)
         return false;
     for (uint8_t i = 0; i < a->vip_count; i++) {
         const struct record_vip *x = &a->vips[i];

@@ -12,7 +12,7 @@ static bool fits(const struct core *core)
 {
     struct record record = core->draft;
     record.seq = UINT64_MAX;
-    record.anchor[0] = record.capabilities;
+    record.anchor[0] = record.is_full ? 0 : 1;
     return core->config.record_fits(&record);
 }
 
@@ -63,7 +63,8 @@ static void omit_the_rest(struct core *core)
     draft->inventory = fits(core) ? draft->inventory : 0;
     draft->failed_check = fits(core) ? draft->failed_check : ID_NONE;
     draft->epoch = fits(core) ? draft->epoch : 0;
-    draft->capabilities = fits(core) ? draft->capabilities : 0;
+    draft->is_full = !fits(core);
+    draft->states = draft->is_full ? 0 : draft->states;
     if (!fits(core))
         draft->link = (struct record_link){.vip = ID_NONE};
     for (uint8_t left = draft->vip_count; left > 0 && !fits(core); left--)

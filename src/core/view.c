@@ -103,8 +103,7 @@ uint64_t core_view_other_checks(const struct core *core, uint8_t vip)
     uint64_t ret = 0;
     for (uint8_t node = 0; node < core->config.node_count; node++) {
         const uint32_t checks = core->links[node].checks[vip];
-        /* Version 1.6.6 sometimes sends the hash of all checks [SPEC F8]. */
-        if (checks != 0 && checks != config->checks && checks != config->service_checks)
+        if (checks != 0 && checks != config->checks)
             ret |= BIT(node);
     }
     return own_is_candidate(core, vip) ? ret & config->candidates & members_live(core) : 0;
@@ -112,7 +111,7 @@ uint64_t core_view_other_checks(const struct core *core, uint8_t vip)
 
 uint64_t core_view_unchecked(const struct core *core, uint8_t vip)
 {
-    const bool has_none = core->config.vips[vip].service_checks == CHECKS_HASH_EMPTY;
+    const bool has_none = core->config.vips[vip].checks == CHECKS_HASH_EMPTY;
     uint64_t ret = 0;
     EACH_BIT (node, core_view_other_checks(core, vip))
         if (has_none)

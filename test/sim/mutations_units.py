@@ -115,7 +115,7 @@ UNITS = QUORUM_UNITS | {
             "EACH_BIT (other, group_vips(core, vip)) {\n        const",
             "EACH_BIT (other, BIT(vip)) {\n        const")]},
         "a sole holder need not say so": {"core/holding/sole.c": [(
-            "core->record.capabilities == 0", "false")]},
+            "core->record.is_full", "false")]},
         "quick retries double the back-off": {"core/holding/arbiter.c": [(
             "        arbiter->fault_count--;\n", "")]},
     },

@@ -222,11 +222,9 @@ class Decode(unittest.TestCase):
         message = step.get("message") or {}
         for record in message.get("records", []):
             self.assertIn(f"seq {int(record['record']['seq'], 16)}", text)
-            understands = record["record"].get("understands", 0)
-            self.assertEqual("understands renewals" in text, understands % 2 == 1, text)
-            self.assertEqual("understands pacing" in text, understands % 8 > 3, text)
-            self.assertEqual("live for 1.7 intervals" in text, understands % 16 > 7, text)
-            self.assertEqual("no other node could take" in text, understands >= 128, text)
+            states = record["record"].get("states", 0)
+            self.assertEqual("receives nothing" in text, states & 16 != 0, text)
+            self.assertEqual("no other node could take" in text, states & 128 != 0, text)
         if "parcel" in message:
             inner = parcel.decode(bytes.fromhex(message["parcel"]))
             self.assertIn("ignored" if inner is None else

@@ -106,7 +106,7 @@ class Draw:
                               "other": self.mac()}
             record["link"].update({"checks": self.number(1, 2**32 - 1)} if self.chance(50) else {})
         if self.chance(60):
-            record["understands"] = self.number(1, records.UNDERSTANDS_MAX)
+            record["states"] = self.number(1, records.STATES_BITS_MAX)
         if self.chance(60) and name in self._counter:
             author = (record["node"], record["incarnation"])
             record["anchor"] = self.chain(name, author, record["seq"])[0]
@@ -122,7 +122,7 @@ class Draw:
                 self.add_pause_and_contacts(record)
         if self.chance(20):
             record["inventory"] = self.number(1, records.ID_MAX)
-        for key in ("inventory", "failed_check", "epoch", "anchor", "understands", "link", "swarm"):
+        for key in ("inventory", "failed_check", "epoch", "anchor", "states", "link", "swarm"):
             # Only many VIPs can fill it, and to encode takes time.
             if len(record["vips"]) > 16 and len(records.encode(record)) > items.RECORD_BYTES_MAX:
                 record.pop(key, None)  # there is no room for it [SPEC F6]
@@ -335,7 +335,10 @@ class Draw:
         for relay in message["relays"]:
             relay["age_ns"] = f"{relay['age_ns']:016x}"
         relays = message.pop("relays")
-        return {**step, "to": self.rng.choice(OTHERS), "record": notation.write(self.own_record()),
+        own = self.own_record()
+        if len(records.encode(dict(own, anchor=b"\1" * keys.TOKEN_BYTES))) > items.RECORD_BYTES_MAX:
+            step["renews"] = False  # there is no room for an anchor [SPEC F6]
+        return {**step, "to": self.rng.choice(OTHERS), "record": notation.write(own),
                 "send": {**notation.write(message), "relays": relays}}
 
     def own_record(self):
@@ -343,7 +346,7 @@ class Draw:
         if self._own is None or self.chance(40):
             self._own = dict(self.record(SELF), seq=self.rng.getrandbits(62) + 1)
             if len(records.encode(self._own)) + 2 + keys.TOKEN_BYTES > items.RECORD_BYTES_MAX:
-                self._own.pop("understands", None)  # nor for an anchor
+                self._own.pop("states", None)
                 self._own.pop("epoch", None)
                 self._own.pop("failed_check", None)
                 self._own.pop("inventory", None)

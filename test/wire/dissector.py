@@ -36,7 +36,7 @@ FIELDS = [f"vipgossip.{name}" for name in (
     "echo.node", "echo.incarnation", "echo.seq", "echo.asker", "echo.challenge",
     "grant.incarnation", "grant.seq", "grant.voters", "vote.vip", "vote.verdict", "vote.holder",
     "vote.rest", "pace.next", "renewal.steps", "record.renewed",
-    "record.pause", "record.understands", "swarm.availability",
+    "record.pause", "record.states", "swarm.availability",
     "swarm.word", "swarm.index", "swarm.exception", "item.signature")]
 
 
@@ -92,8 +92,8 @@ def values(header, carried):
             found["vipgossip.vip.id"].append(vip["vip"])
             found["vipgossip.vip.lease"].append(vip["lease_ms"])
             add("vip.", vip, VIP_KEYS)
-        if "understands" in record:
-            found["vipgossip.record.understands"].append(record["understands"])
+        if "states" in record:
+            found["vipgossip.record.states"].append(record["states"])
         if "pause_ms" in record:
             found["vipgossip.record.pause"].append(record["pause_ms"])
         swarm = record.get("swarm")
@@ -141,8 +141,8 @@ class Dissector(unittest.TestCase):
         good = 0
         for data, line in zip(datagrams, lines):
             found, is_malformed = shown(line)
-            understands = found["vipgossip.record.understands"]
-            understands[:] = [each for each in understands if each]  # 0 may be missing or not
+            states = found["vipgossip.record.states"]
+            states[:] = [each for each in states if each]  # 0 may be missing or not
             expected = decoded(data)
             self.assertEqual(is_malformed, expected is None, f"{data.hex()}\n{line}")
             if expected is None:

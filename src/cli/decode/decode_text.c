@@ -218,23 +218,12 @@ static void print_link(const struct decode_text *text, const struct record_link 
         decode_text_line(text, "", "hash of its checks %08" PRIx64, link->checks);
 }
 
-static void print_capabilities(const struct decode_text *text, unsigned understands)
+static void print_states(const struct decode_text *text, unsigned states)
 {
-    static const struct {
-        unsigned bits;
-        const char *text;
-    } parts[] = {
-        {RECORD_RENEWAL, "understands renewals"},
-        {RECORD_FAST, "its addresses live for 1.7 intervals at most"},
-        {RECORD_LISTS, "exchanges lists of connections"},
-        {RECORD_PACE, "understands pacing"},
-        {RECORD_DEAF, "receives nothing"},
-        {RECORD_SOLE, "holds a VIP that no other node could take"},
-    };
-
-    for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
-        if ((understands & parts[i].bits) != 0)
-            decode_text_line(text, "", "%s", parts[i].text);
+    if ((states & RECORD_DEAF) != 0)
+        decode_text_line(text, "", "receives nothing");
+    if ((states & RECORD_SOLE) != 0)
+        decode_text_line(text, "", "holds a VIP that no other node could take");
 }
 
 static void print_delay(const struct decode_text *text, const struct record_vip *vip)
@@ -261,8 +250,8 @@ static void print_contact(const struct decode_text *text, const struct record_vi
     if (contact->neighbour != 0)
         (void)inet_ntop(AF_INET, &address, neighbour, sizeof(neighbour));
     decode_text_line(text, "", "contact of VIP %08" PRIx32 ": %s%s%s%s%s%s", vip->vip,
-                     reaches[record_reach(contact)], contact->neighbour != 0 ? " at " : "",
-                     neighbour, (contact->flags & CONTACT_IN_DOUBT) != 0 ? ", in doubt" : "",
+                     reaches[contact->reach], contact->neighbour != 0 ? " at " : "", neighbour,
+                     (contact->flags & CONTACT_IN_DOUBT) != 0 ? ", in doubt" : "",
                      (contact->flags & CONTACT_CUT_OFF) != 0 ? ", cut off" : "",
                      (contact->flags & CONTACT_ISOLATED) != 0 ? ", taken in isolation" : "");
 }
@@ -287,7 +276,7 @@ static void print_record(const struct decode_text *text, const struct message_re
         print_unheard(text, &record->unheard[u]);
     print_swarm(text, &record->swarm);
     print_link(text, &record->link);
-    print_capabilities(text, record->capabilities);
+    print_states(text, record->states);
     if (record->epoch != 0)
         decode_text_line(text, "", "epoch %" PRIu32, record->epoch);
     if (record->failed_check != ID_NONE)

@@ -45,8 +45,8 @@
  */
 static bool was_sole(const struct core *core, uint8_t vip, uint8_t node)
 {
-    return (core->members[node].record.capabilities & RECORD_SOLE) != 0 &&
-           !lease_is_needed(core, vip) && !core->config.vips[vip].is_pooled;
+    return (core->members[node].record.states & RECORD_SOLE) != 0 && !lease_is_needed(core, vip) &&
+           !core->config.vips[vip].is_pooled;
 }
 
 static uint64_t dead_nodes(const struct core *core, uint64_t nodes)

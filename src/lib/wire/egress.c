@@ -89,8 +89,7 @@ static void sign_own_record(struct wire *wire, const struct core *core)
     const struct record *newest = core_record(core);
     if (own->incarnation == newest->incarnation && own->seq == newest->seq)
         return;
-    bool is_renewable = core_may_send_renewals(core) &&
-                        (newest->capabilities & RECORD_RENEWAL) != 0 && is_unchanged(wire, newest);
+    bool is_renewable = core_may_send_renewals(core) && is_unchanged(wire, newest);
     if (is_renewable && renew(wire, newest->seq))
         return;
     struct record record = *newest;

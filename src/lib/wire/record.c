@@ -117,7 +117,7 @@ static unsigned count_optional(const struct record *record)
         return 5;
     if (has_anchor(record))
         return 4;
-    if (record->capabilities != 0)
+    if (record->states != 0)
         return 3;
     if (record->link.vip != ID_NONE)
         return 2;
@@ -225,7 +225,7 @@ bool record_encode(const struct record *record, struct buffer *buffer)
     if (optional > 1)
         failed |= encode_link(&packer, &record->link);
     if (optional > 2)
-        failed |= msgpack_pack_uint8(&packer, record->capabilities);
+        failed |= msgpack_pack_uint8(&packer, record->states);
     if (optional > 3)
         failed |= msgpack_pack_bin_with_body(&packer, record->anchor, TOKEN_BYTES);
     if (optional > 4)
@@ -409,9 +409,9 @@ bool record_decode(const uint8_t *bytes, size_t length, struct record *ret)
         decode_swarm(&cursor, &ret->swarm);
     if (elements > RECORD_ELEMENTS + 1)
         decode_link(&cursor, &ret->link);
-    ret->capabilities = 0;
+    ret->states = 0;
     if (elements > RECORD_ELEMENTS + 2)
-        ret->capabilities = (uint8_t)cursor_uint(&cursor, (struct cursor_range){0, UINT8_MAX});
+        ret->states = (uint8_t)cursor_uint(&cursor, (struct cursor_range){0, UINT8_MAX});
     memset(ret->anchor, 0, sizeof(ret->anchor));
     if (elements > RECORD_ELEMENTS + 3)
         datagram_read_fixed(&cursor, ret->anchor, TOKEN_BYTES);

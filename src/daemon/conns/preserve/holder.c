@@ -161,8 +161,7 @@ static void handle_offer(struct preserve_vip *state, uint8_t node, const struct 
     preserve_send(state, node,
                   (struct message){.type = MESSAGE_READY,
                                    .serial = offer->serial,
-                                   .number = holder->offer_result != 0,
-                                   .total = MESSAGE_READY_PROBES_BY_UDP});
+                                   .number = holder->offer_result != 0});
 }
 
 /* Registers a former holder named in a connection list. Returns its node index, or FLOW_RESET if it

@@ -62,7 +62,6 @@ static void begin(enum vip_mode mode, uint64_t lifetime_ns)
     for (uint8_t node = HOLDER; node <= VOTER; node++) {
         scene.peers[node] = (mode == VIP_QUORUM ? quorum_record : record_of)(
             node, 0, node == HOLDER ? VIP_HOLDING : VIP_STANDBY);
-        scene.peers[node].capabilities = RECORD_CAPABILITIES_ALL;
     }
     scene.peers[HOLDER].vips[0].priority = 250;
     scene.peers[HOLDER].next_ms = T_NS / NS_PER_MS;

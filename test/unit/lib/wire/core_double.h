@@ -15,7 +15,7 @@ struct core {
     uint64_t seq[NODES_MAX];
     uint64_t dead[NODES_MAX]; /* one dead incarnation of each node; 0: none */
     struct record record;     /* own */
-    bool renews;              /* the others understand renewals */
+    bool renews;              /* renewals may be sent */
     struct response expected; /* its node, asker and challenge are expected; node 0: none */
 };
 

@@ -49,7 +49,7 @@ static void assert_same_record(const struct record *a, const struct record *b)
     assert_int_equal(a->swarm.exception_count, b->swarm.exception_count);
     assert_memory_equal(a->swarm.exceptions, b->swarm.exceptions,
                         a->swarm.exception_count * sizeof(a->swarm.exceptions[0]));
-    assert_int_equal(a->capabilities, b->capabilities);
+    assert_int_equal(a->states, b->states);
 }
 
 static void test_what_was_encoded_is_decoded(void **)
@@ -137,7 +137,7 @@ SPOIL(own_group, (r->link = (struct record_link){.vip = 1, .own_mac = MAC_GROUP}
 SPOIL(seen_group, (r->link = (struct record_link){.vip = 1, .foreign_mac = MAC_MAX}))
 SPOIL(other_group, (r->link = (struct record_link){.vip = 1, .other_mac = MAC_GROUP}))
 SPOIL(own_long, (r->link = (struct record_link){.vip = 1, .own_mac = MAC_MAX + 1}))
-SPOIL(understands, r->capabilities = UINT8_MAX)
+SPOIL(states, r->states = UINT8_MAX)
 SPOIL(word, r->swarm = (struct record_swarm){.coverage = SWARM_REPORT_COUNT})
 SPOIL(exception, (r->swarm = (struct record_swarm){
                       .coverage = SWARM_REPORT_PART, .exception_count = 1, .exceptions = {4 | 1}}))
@@ -177,7 +177,7 @@ static const struct range_case range_cases[] = {
     {"a group as another MAC of its own", spoil_other_group, false},
     {"a group as a foreign host", spoil_seen_group, false},
     {"a MAC of seven bytes", spoil_own_long, false},
-    {"all that may ever be understood", spoil_understands, true},
+    {"all bits of the states", spoil_states, true},
     {"an unknown kind of word", spoil_word, false},
     {"an active exception", spoil_exception, false},
     {"exceptions without a word", spoil_wordless, false},
@@ -280,7 +280,7 @@ static void test_what_a_later_version_appends_is_stepped_over(void **)
     assert_int_equal(record.link.reached_holder, 5);
     assert_int_equal(record.link.unreached_holder, ID_NONE);
     assert_int_equal(record.link.other_mac, 4);
-    assert_int_equal(record.capabilities, RECORD_RENEWAL);
+    assert_int_equal(record.states, 1);
     assert_int_equal(record.anchor[0], 1);
     assert_int_equal(record.anchor[TOKEN_BYTES - 1], 12);
     assert_int_equal(record.epoch, 256);
@@ -303,7 +303,7 @@ static void test_what_a_later_version_appends_is_stepped_over(void **)
 }
 
 /* Nothing is appended that says nothing; before what does say something stand the empty parts. */
-static void test_what_is_understood_is_the_last_element_or_missing(void **)
+static void test_the_states_are_the_last_element_or_missing(void **)
 {
     static const uint8_t told[] = {0x9C, 0x01, 0x02, 0x03, 0x0A, 0x00, 0x00, 0x00, 0x90, 0x90,
                                    0x93, 0x00, 0x00, 0x90, 0x93, 0x00, 0x00, 0x00, 0x01};
@@ -312,14 +312,14 @@ static void test_what_is_understood_is_the_last_element_or_missing(void **)
 
     memset(&record, 0xFF, sizeof(record));
     assert_true(record_decode(smallest, sizeof(smallest), &record));
-    assert_int_equal(record.capabilities, 0);
+    assert_int_equal(record.states, 0);
     assert_int_equal(encode(&record, bytes, sizeof(bytes)), sizeof(smallest));
     assert_memory_equal(bytes, smallest, sizeof(smallest));
-    record.capabilities = RECORD_RENEWAL;
+    record.states = 1;
     assert_int_equal(encode(&record, bytes, sizeof(bytes)), sizeof(told));
     assert_memory_equal(bytes, told, sizeof(told));
     assert_true(record_decode(told, sizeof(told), &record));
-    assert_int_equal(record.capabilities, RECORD_RENEWAL);
+    assert_int_equal(record.states, 1);
 }
 
 static void test_an_integer_in_a_longer_form_than_needed_is_refused(void **)
@@ -341,7 +341,7 @@ int main(void)
         cmocka_unit_test(test_counts_above_the_limits_are_refused),
         cmocka_unit_test(test_an_empty_slot_is_not_said_and_a_vip_without_an_id_is_refused),
         cmocka_unit_test(test_what_a_later_version_appends_is_stepped_over),
-        cmocka_unit_test(test_what_is_understood_is_the_last_element_or_missing),
+        cmocka_unit_test(test_the_states_are_the_last_element_or_missing),
         cmocka_unit_test(test_an_integer_in_a_longer_form_than_needed_is_refused),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);

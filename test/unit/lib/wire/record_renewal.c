@@ -16,7 +16,6 @@ static int set_up(void **state)
     struct fixture *fixture = fixture_new();
     for (unsigned node = 0; node < FIXTURE_NODES; node++) {
         fixture->hosts[node].core.renews = true;
-        fixture->hosts[node].core.record.capabilities = RECORD_RENEWAL;
     }
     *state = fixture;
     return 0;

@@ -168,7 +168,7 @@ void vector_json_read_record(const json_t *json, struct record *ret)
         read_vip(json_array_get(vips, i), &ret->vips[i]);
     if (json_object_get(json, "swarm") != nullptr)
         read_swarm(json_object_get(json, "swarm"), &ret->swarm);
-    ret->capabilities = byte_of(json, "understands");
+    ret->states = byte_of(json, "states");
     ret->epoch = (uint32_t)json_integer_value(json_object_get(json, "epoch"));
     ret->failed_check = (uint32_t)json_integer_value(json_object_get(json, "failed_check"));
     ret->inventory = (uint32_t)json_integer_value(json_object_get(json, "inventory"));
@@ -331,7 +331,7 @@ static json_t *write_record(const struct record *record)
     bool has_swarm =
         swarm->availability != AVAILABILITY_UNKNOWN || swarm->coverage != SWARM_REPORT_NONE;
     const struct record_link *link = &record->link;
-    json_t *understands = record->capabilities == 0 ? nullptr : json_integer(record->capabilities);
+    json_t *states = record->states == 0 ? nullptr : json_integer(record->states);
     static const uint8_t none[TOKEN_BYTES];
     bool has_anchor = memcmp(record->anchor, none, sizeof(none)) != 0;
     return json_pack(
@@ -341,7 +341,7 @@ static json_t *write_record(const struct record *record)
         number(record->seq), "interval_ms", (int)record->interval_ms, "next_ms",
         (int)record->next_ms, "config", id(record->config), "flags", record->flags, "unheard",
         unheard, "vips", vips, "swarm", has_swarm ? write_swarm(swarm) : nullptr, "link",
-        link->vip == ID_NONE ? nullptr : write_link(link), "understands", understands, "anchor",
+        link->vip == ID_NONE ? nullptr : write_link(link), "states", states, "anchor",
         has_anchor ? vector_json_hex(record->anchor, TOKEN_BYTES) : nullptr, "epoch",
         record->epoch == 0 ? nullptr : json_integer(record->epoch), "failed_check",
         record->failed_check == ID_NONE ? nullptr : json_integer(record->failed_check), "inventory",

@@ -186,7 +186,7 @@ void prng_record(struct prng *prng, struct record *ret)
     ret->next_ms = (uint32_t)prng_between(prng, 0, RECORD_NEXT_MS_MAX);
     ret->config = prng_id(prng);
     ret->flags = (uint8_t)prng_between(prng, 0, RECORD_FLAGS_ALL);
-    ret->capabilities = (uint8_t)prng_u64(prng);
+    ret->states = (uint8_t)prng_u64(prng);
     ret->unheard_count = (uint8_t)prng_between(prng, 0, UNHEARD_MAX);
     for (uint8_t i = 0; i < ret->unheard_count; i++)
         ret->unheard[i] = (struct record_unheard){

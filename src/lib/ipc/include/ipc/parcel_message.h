@@ -8,8 +8,7 @@
  *    1  vip      4   the id of the VIP's name
  *    5  serial   4   of the offer or the list; the version of an inventory
  *    9  number   4   see enum message_type
- *   13  total    4   MESSAGE_CHUNK: bytes of the whole list; MESSAGE_OFFER: the sender's MTU, or 0;
- *                    MESSAGE_READY: flags
+ *   13  total    4   MESSAGE_CHUNK: bytes of the whole list; MESSAGE_OFFER: the sender's MTU, or 0
  *   17  body         the rest
  */
 #pragma once
@@ -21,10 +20,6 @@
 
 /* The body of an offer: the sender's MAC address, and its IPv4 address on the link or zero. */
 #define MESSAGE_OFFER_BYTES 10
-
-/* A flag of MESSAGE_READY: the sender tests the path with a UDP datagram too. Only version 1.6.6
- * reads it [SPEC C2]. */
-#define MESSAGE_READY_PROBES_BY_UDP 1U
 
 /* The longest list of connections [SPEC C3], and the longest inventory [SPEC R137]. */
 #define MESSAGE_LIST_MAX      (3 + 18 * NODES_MAX + 38 * FLOWS_MAX)

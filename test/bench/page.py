@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Writes the measured part of BENCH.md from saved results. No measured figure is typed here,
 and a row whose scenario was not run is left out."""
+import math
 import re
 import statistics
 import textwrap
@@ -65,8 +66,8 @@ SECTIONS = [
      [("Outage with `fall = 1`, keepalived's default", "service_dies", "outage_ms", "ms"),
       ("Outage with `fall = 3`, vipgossip's default", "service_dies_fall_3", "outage_ms", "ms")]),
     ("Phases of a failover",
-     "The clock starts when the holder's heartbeat is due, and is accurate to 0.5 ms. "
-     "[ARCHITECTURE.md](ARCHITECTURE.md) explains each phase.",
+     "The clock starts when the holder's heartbeat is due. The first two phases end at events, "
+     "whose times are accurate to 0.5 ms. [ARCHITECTURE.md](ARCHITECTURE.md) explains each phase.",
      [("Grace period", "takeover_parts", "grace_ms", "ms"),
       ("Probing the holder", "takeover_parts", "questions_ms", "ms"),
       ("Adding the address", "takeover_parts", "adding_ms", "ms"),
@@ -238,7 +239,10 @@ def method(saved):
             "those.")]
 
 
-def detail(measured, unit):
+def detail(row, measured):
+    _, _, figure, unit = row
+    if figure == "adding_ms":  # too brief for the time of the event at which it begins
+        return f"under {math.ceil(max(measured) + scenarios.EVENT_ERROR_MS)} ms"
     middle = amount(typical(measured, unit), unit)
     if len(measured) == 1 or unit == "%":
         return middle
@@ -253,7 +257,7 @@ def section(results, heading, introduction, rows):
     lines = []
     for row in rows:
         measured = [values(results, row, program) for program in programs]
-        lines.append([row[0], *(detail(one, row[3]) if one else "-" for one in measured),
+        lines.append([row[0], *(detail(row, one) if one else "-" for one in measured),
                       str(len(measured[0])), f"`{row[1]}`"])
     for name in sorted({row[1] for row in rows}):
         stalls = results[name]["vipgossip"].get("_stall_ms_max")

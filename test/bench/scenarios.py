@@ -39,6 +39,7 @@ PAUSE_TRIES = 3
 PAUSE_MARGIN_MS = 50  # for stopping and waking the processes
 FOR_EVER_SECONDS = 5  # that two holders for so long will not end by itself
 IDLE_SECONDS = 10
+EVENT_ERROR_MS = 0.5  # an event's time has whole milliseconds
 COPIES = 8  # of each kind of cluster in idle_previous
 STARTUP_SECONDS = 65  # a new daemon looks for a missing default route until then
 ANNOUNCED_SECONDS = 5  # both programs announce an address once more so long after taking it
@@ -98,7 +99,7 @@ def event_ns(node, to):
     whole milliseconds: this is the middle of its one."""
     events = [json.loads(line) for line in node.tool("events", "--json").stdout.splitlines()]
     text = [one["time"] for one in events if (one["node"], one["to"]) == ("n1", to)][-1]
-    wall_ns = datetime.datetime.fromisoformat(text).timestamp() * 1e9 + NS_PER_MS / 2
+    wall_ns = datetime.datetime.fromisoformat(text).timestamp() * 1e9 + EVENT_ERROR_MS * NS_PER_MS
     return wall_ns - time.time_ns() + time.monotonic_ns()
 
 

@@ -52,11 +52,19 @@ class Baselines(unittest.TestCase):
 
 
 class Manual(unittest.TestCase):
-    def test_the_manual_explains_each_excuse_that_clients_notice(self):
+    def setUp(self):
+        text = campaign.EXCUSES.with_name("documented.txt").read_text("utf-8")
+        self.cases = re.findall(r"^([A-Z_ ]+): (.+)$", text, re.M)
+
+    def test_each_excuse_that_clients_notice_has_a_case(self):
         noticed, _ = campaign.EXCUSES.read_text("utf-8").split("No client notices these")
+        self.assertCountEqual([name for names, _ in self.cases for name in names.split()],
+                              re.findall(r"^ +X\((\w+),", noticed, re.M))
+
+    def test_the_manual_describes_each_case(self):
         page = (campaign.EXCUSES.parents[2] / "docs/reference/RARE.md").read_text("utf-8")
-        self.assertEqual([name for name in re.findall(r"^ +X\((\w+),", noticed, re.M)
-                          if f"`{name}`" not in page], [])
+        page = " ".join(page.split())
+        self.assertEqual([words for _, words in self.cases if words not in page], [])
 
 
 if __name__ == "__main__":

@@ -9,8 +9,8 @@
 
 #include "child.h"
 #include "keys.h"
+#include "notify.h"
 #include "run_dir.h"
-#include "systemd.h"
 
 #include "ipc/parent.h"
 #include "launch/privilege.h"

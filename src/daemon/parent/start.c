@@ -13,7 +13,7 @@
  *   keys          the cluster key, and the engine's keyring
  *   boot          tells a boot from any other start
  *   run_dir       the control socket, and the notes for the next run beside it
- *   systemd       sd_notify(3), and the unit's --groups step
+ *   notify        sd_notify(3), and the unit's --groups step
  *   permissions   keeps the configuration private
  *   options       the command line
  */

@@ -2,7 +2,7 @@
 /* What the keeper does with processes and sockets that need no privilege. */
 #include "run_dir.h"
 #include "launch/reader.h"
-#include "systemd.h"
+#include "notify.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: MIT
-#include "systemd.h"
+#include "notify.h"
 
 #include "common/number.h"
 #include "common/span.h"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_library(parent
-  SOURCES boot.c child.c children.c keys.c leftovers.c open_cluster.c options.c permissions.c
-          reloader.c run_dir.c seeds.c start.c supervise.c notify.c
+  SOURCES boot.c child.c children.c groups.c keys.c leftovers.c notify.c open_cluster.c options.c
+          permissions.c reloader.c run_dir.c seeds.c start.c supervise.c
   LINK vg_conf vg_conns vg_gateway vg_host vg_ipc vg_keeper vg_launch vg_log vg_sandbox vg_state
        vg_wire)
 target_compile_definitions(vg_parent PRIVATE VG_VERSION="${PROJECT_VERSION}")

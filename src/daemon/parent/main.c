@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
 /* vipgossipd: reads the command line and the configuration, and runs the daemon. */
+#include "groups.h"
 #include "options.h"
 #include "parent.h"
 #include "permissions.h"

@@ -13,7 +13,8 @@
  *   keys          the cluster key, and the engine's keyring
  *   boot          tells a boot from any other start
  *   run_dir       the control socket, and the notes for the next run beside it
- *   notify        sd_notify(3), and the unit's --groups step
+ *   notify        reports to systemd, as in sd_notify(3)
+ *   groups        adds the unit's user to the groups that the checks need
  *   permissions   keeps the configuration private
  *   options       the command line
  */

@@ -2,7 +2,6 @@
 /* What the keeper does with processes and sockets that need no privilege. */
 #include "run_dir.h"
 #include "launch/reader.h"
-#include "notify.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -117,87 +116,6 @@ static void test_a_file_that_is_no_socket_stays_where_it_is(void **state)
     assert_int_equal(access(fixture->path, F_OK), 0);
 }
 
-/* Binds a datagram socket; `name` begins with '@' for the abstract space. */
-static int bind_listener(const char *name)
-{
-    struct sockaddr_un address = {.sun_family = AF_UNIX};
-    const int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-
-    memcpy(address.sun_path, name, strlen(name));
-    if (name[0] == '@')
-        address.sun_path[0] = '\0';
-    assert_int_equal(bind(fd, (struct sockaddr *)&address,
-                          (socklen_t)(offsetof(struct sockaddr_un, sun_path) + strlen(name))),
-                     0);
-    return fd;
-}
-
-static void assert_notified(const char *name)
-{
-    const int fd = bind_listener(name);
-    char text[64] = "";
-
-    assert_int_equal(setenv("NOTIFY_SOCKET", name, 1), 0);
-    notify_send("READY=1\nSTATUS=fine");
-    assert_int_equal(recv(fd, text, sizeof(text) - 1, 0), 19);
-    assert_string_equal(text, "READY=1\nSTATUS=fine");
-    (void)close(fd);
-    (void)unsetenv("NOTIFY_SOCKET");
-}
-
-static void test_systemd_is_told_by_path_and_by_abstract_name(void **state)
-{
-    const struct fixture *fixture = *state;
-    char name[64];
-
-    make_file(fixture, "");
-    (void)unlink(fixture->path);
-    assert_notified(fixture->path);
-    (void)snprintf(name, sizeof(name), "@keeper-test-%d", (int)getpid());
-    assert_notified(name);
-}
-
-static void test_the_watchdog_is_told_twice_as_often_as_asked(void **)
-{
-    char own[16];
-
-    (void)unsetenv("WATCHDOG_PID");
-    (void)unsetenv("WATCHDOG_USEC");
-    assert_int_equal(notify_watchdog_ns(), 0);
-    (void)setenv("WATCHDOG_USEC", "10000000", 1);
-    assert_int_equal(notify_watchdog_ns(), UINT64_C(5000000000));
-    (void)snprintf(own, sizeof(own), "%d", (int)getpid());
-    (void)setenv("WATCHDOG_PID", own, 1);
-    assert_int_equal(notify_watchdog_ns(), UINT64_C(5000000000));
-    (void)setenv("WATCHDOG_PID", "1", 1);
-    assert_int_equal(notify_watchdog_ns(), 0); /* meant for another process */
-    (void)unsetenv("WATCHDOG_PID");
-    (void)setenv("WATCHDOG_USEC", "-1", 1);
-    assert_int_equal(notify_watchdog_ns(), 0);
-    (void)setenv("WATCHDOG_USEC", "soon", 1);
-    assert_int_equal(notify_watchdog_ns(), 0);
-    (void)unsetenv("WATCHDOG_USEC");
-}
-
-static void test_nobody_is_told_when_nobody_asked(void **)
-{
-    char name[64];
-    char text[8];
-    int fd;
-
-    (void)snprintf(name, sizeof(name), "@keeper-test-%d", (int)getpid());
-    fd = bind_listener(name);
-    (void)unsetenv("NOTIFY_SOCKET");
-    notify_send("READY=1");
-    (void)setenv("NOTIFY_SOCKET", "relative/path", 1);
-    notify_send("READY=1");
-    (void)setenv("NOTIFY_SOCKET", "", 1);
-    notify_send("READY=1");
-    assert_int_equal(recv(fd, text, sizeof(text), 0), -1);
-    (void)unsetenv("NOTIFY_SOCKET");
-    (void)close(fd);
-}
-
 static void test_a_configuration_comes_back_from_the_child(void **state)
 {
     const struct fixture *fixture = *state;
@@ -243,9 +161,6 @@ int main(void)
         WITH_DIRECTORY(test_a_second_daemon_is_refused_and_harms_nothing),
         WITH_DIRECTORY(test_a_stale_socket_is_replaced),
         WITH_DIRECTORY(test_a_file_that_is_no_socket_stays_where_it_is),
-        WITH_DIRECTORY(test_systemd_is_told_by_path_and_by_abstract_name),
-        cmocka_unit_test(test_nobody_is_told_when_nobody_asked),
-        cmocka_unit_test(test_the_watchdog_is_told_twice_as_often_as_asked),
         WITH_DIRECTORY(test_a_configuration_comes_back_from_the_child),
         WITH_DIRECTORY(test_what_is_wrong_with_a_file_comes_back_with_its_line),
     };

@@ -12,7 +12,8 @@ vg_library(checker
           docker/docker.c docker/docker_containers.c docker/docker_networks.c docker/docker_state.c
           docker/docker_summary.c docker/docker_swarm.c docker/docker_view.c docker/docker_watch.c
           docker/endings.c docker/labels.c
-          base/fetch.c base/handshake.c base/probes.c base/sink.c base/spawn.c
+          base/delegate.c base/fetch.c base/handshake.c base/probes.c base/sink.c base/spawn.c
+          base/subreaper.c
   LINK vg_script vg_conf vg_host vg_ipc_uv vg_launch vg_log vg_tls PkgConfig::UV PkgConfig::CARES
        PkgConfig::CURL
        PkgConfig::JANSSON PkgConfig::SODIUM)

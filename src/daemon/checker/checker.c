@@ -48,7 +48,9 @@
  *   probes             connects to the ports of containers
  *   handshake          tests one TCP port without completing the connection
  *   fetch              the HTTP client
+ *   delegate           has vipgossip-scripts run a program as another user
  *   spawn              runs a program, and collects its output
+ *   subreaper          the program's parent process, which kills its descendants
  *   sink               discards the output of programs that a script leaves running
  */
 #include "checker/checker.h"

@@ -61,12 +61,9 @@ bool *spawn_flag_new(void);
 /* Accepts nullptr. A program that is still running keeps its own mapping. */
 void spawn_flag_free(bool *flag);
 
-/* Appended to the failure of a program that should have run as another user. */
-#define DELEGATE_HINT " (ran without privileges: vipgossip-scripts.socket is not enabled)"
-
-/* Returns true if the administrator has enabled vipgossip-scripts.socket. */
-bool delegate_is_enabled(void);
-
-/* Makes `plan` run the request, through vipgossip-scripts if it names a user and that service is
- * enabled, and directly otherwise. `request` must stay valid until spawn_start() returns. */
-void delegate_prepare(const struct script_request *request, struct spawn_plan *plan);
+/* Sets the plan's `has_started`, if it has one. Async-signal-safe. */
+static inline void spawn_note_start(const struct spawn_plan *plan, bool has_started)
+{
+    if (plan->has_started != nullptr)
+        *plan->has_started = has_started;
+}

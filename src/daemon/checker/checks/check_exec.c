@@ -3,6 +3,8 @@
  * result. */
 #include "checks/task.h"
 
+#include "base/delegate.h"
+
 #include "script/ping.h"
 
 #include <errno.h>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "programs/hook.h"
 
+#include "base/delegate.h"
 #include "base/spawn.h"
 
 #include "common/name.h"

@@ -115,6 +115,32 @@ static const char *or_nobody(const char *name)
     return name != nullptr ? name : "nobody";
 }
 
+struct subject {
+    const char *kind;
+    const char *name;
+};
+
+static struct subject subject_of(const struct conf *conf, const struct change *change)
+{
+    switch (change->type) {
+    case CHANGE_MEMBER:
+        return (struct subject){"node", conf->nodes[change->node].name};
+    case CHANGE_CHECK:
+        return (struct subject){"check", conf->checks[change->check].name};
+    case CHANGE_AVAILABILITY:
+        return (struct subject){"this", "node"};
+    case CHANGE_VIP:
+    case CHANGE_HOLDER:
+    case CHANGE_SPLIT_BRAIN:
+    case CHANGE_CONFLICT:
+    case CHANGE_VERIFIED:
+    case CHANGE_PRESERVED:
+    case CHANGE_TAKE:
+        break;
+    }
+    return (struct subject){"vip", conf->vips[change->vip].name};
+}
+
 /* Returns the text that precedes the other node's name in a log line, such as " (next holder: ". */
 static const char *other_node_label(const struct change *change)
 {
@@ -142,18 +168,12 @@ static const char *find_other_node(const struct conf *conf, const struct change 
 const char *text_change(const struct conf *conf, const struct change *change,
                         struct explanation explanation, char text[static TEXT_MAX])
 {
+    const struct subject subject = subject_of(conf, change);
     const char *other = find_other_node(conf, change, explanation.why);
     char reason[TEXT_MAX / 2];
 
     text_reason(change, explanation.why, "", reason);
-    if (change->type == CHANGE_MEMBER)
-        (void)snprintf(text, TEXT_MAX, "node %s", conf->nodes[change->node].name);
-    else if (change->type == CHANGE_CHECK)
-        (void)snprintf(text, TEXT_MAX, "check %s", conf->checks[change->check].name);
-    else if (change->type == CHANGE_AVAILABILITY)
-        (void)snprintf(text, TEXT_MAX, "this node");
-    else
-        (void)snprintf(text, TEXT_MAX, "vip %s", conf->vips[change->vip].name);
+    (void)snprintf(text, TEXT_MAX, "%s %s", subject.kind, subject.name);
     if (change->type != CHANGE_CONFLICT)
         (void)buffer_append(text, TEXT_MAX, ": %s%s -> %s", changes[change->type].what,
                             or_nobody(text_change_value(conf, change->type, change->from)),

@@ -107,15 +107,23 @@ static const char *describe_fault(const struct interface *interface, char text[s
 {
     char master[IF_NAMESIZE] = "another device";
 
-    if (interface->state == IPC_LINK_NO_CARRIER)
+    switch (interface->state) {
+    case IPC_LINK_NO_CARRIER:
         return "has no carrier";
-    if (interface->state == IPC_LINK_GONE)
+    case IPC_LINK_GONE:
         return "does not exist";
-    if (interface->state != IPC_LINK_PORT)
-        return "is down";
-    (void)if_indextoname(interface->port_of, master);
-    (void)snprintf(text, 64, "is a port of %s, so a VIP on it is unreachable", master);
-    return text;
+    case IPC_LINK_PORT:
+        (void)if_indextoname(interface->port_of, master);
+        (void)snprintf(text, 64, "is a port of %s, so a VIP on it is unreachable", master);
+        return text;
+    case IPC_LINK_DOWN:
+    case IPC_LINK_UP: /* it was down, and has come back already */
+    case IPC_LINK_NOWHERE:
+    case IPC_LINK_NO_IPV6:
+    case IPC_LINK_COUNT:
+        break;
+    }
+    return "is down";
 }
 
 static void settle_interface(struct keeper *keeper, struct interface *interface)

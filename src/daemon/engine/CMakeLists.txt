@@ -15,7 +15,7 @@ vg_library(engine
           diagnosis/failures.c diagnosis/flapping.c diagnosis/host_faults.c diagnosis/isolation.c
           diagnosis/moves.c diagnosis/symptoms.c diagnosis/verdict_text.c diagnosis/verdicts.c
           links/checker_link.c links/connections_link.c links/control.c links/keeper_link.c
-          links/parent_link.c links/state_link.c
+          links/links.c links/parent_link.c links/state_link.c
           history/earlier_runs.c history/events.c
           network/udp.c network/udp_beacon.c
           base/clock.c base/convert.c base/pack.c base/text.c

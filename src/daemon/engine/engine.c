@@ -68,6 +68,7 @@
  *   host_faults       faults of this host's network that move no VIP
  *
  * links/: the channels to the other processes
+ *   links             closes them all, in the right order
  *   control           the control socket, for the command
  *   state_link        the state process
  *   parent_link       the parent
@@ -94,7 +95,6 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 
 #include "confine.h"
 #include "engine/convert.h"
@@ -414,18 +414,10 @@ static void close_all(struct engine *engine)
     uv_close((uv_handle_t *)&engine->bind, nullptr);
     clock_timer_close(&engine->timer);
     orphan_close(engine);
-    channel_close(&engine->links.keeper.channel);
     webhook_link_close(engine);
-    checker_link_close(&engine->links.checker);
-    channel_close(&engine->links.connections.channel);
     peering_store_tombstones(engine);
-    state_link_close(&engine->links.state);
-    channel_close(&engine->links.parent.channel);
     udp_close(&engine->network.udp);
-    /* Notify the keeper now: a slow client must not delay the removal of addresses. */
-    (void)shutdown(engine->links.keeper.channel.fd, SHUT_RDWR);
-    control_finish(&engine->links.control);
-    control_close(&engine->links.control);
+    links_close(&engine->links);
     /* Runs the close callbacks, which free the clients. */
     (void)uv_run(&engine->loop, UV_RUN_NOWAIT);
     (void)uv_loop_close(&engine->loop);

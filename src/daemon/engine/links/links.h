@@ -17,3 +17,7 @@ struct links {
     struct connections_link connections;
     struct checker_link checker;
 };
+
+/* Closes every link. Runs the loop until the control socket's clients have their replies, so close
+ * the loop's other handles first. `links` must stay allocated until the loop has run once more. */
+void links_close(struct links *links);

@@ -3,10 +3,12 @@
 
 #include "launch/launch.h"
 #include "shared/invocation.h"
+#include "text/atomic_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -45,29 +47,39 @@ bool unit_file_exists(const struct unit_file *file)
     return lstat(paths.unit, &status) == 0;
 }
 
-/* Returns 0 or -errno. */
-[[nodiscard]] static int write_draft(const char *path, const char *text, const char *wanted_by)
+/* Overrides the umask, because systemd warns of a unit that others cannot read. */
+[[nodiscard]] static int make_readable(int fd, const void *)
 {
-    const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-
-    if (fd < 0)
-        return -errno;
-    const bool is_written = dprintf(fd, "%s\n[Install]\nWantedBy=%s\n", text, wanted_by) > 0 &&
-                            fchmod(fd, 0644) == 0 && fsync(fd) == 0;
-    const int ret = is_written ? 0 : -errno;
-
-    (void)close(fd);
-    return ret;
+    return fchmod(fd, 0644) < 0 ? -errno : 0;
 }
 
-/* Returns 0 or -errno. The unit appears last, so one that exists is complete and was enabled. */
-[[nodiscard]] static int publish(const struct paths *paths)
+/* Returns 0 or -errno. */
+[[nodiscard]] static int write_unit(const struct paths *paths, const char *text,
+                                    const char *wanted_by)
+{
+    const struct atomic_file file = {.directory = AT_FDCWD,
+                                     .name = paths->unit,
+                                     .draft = paths->draft,
+                                     .mode = 0644,
+                                     .is_synced = true,
+                                     .prepare = make_readable};
+    char *whole;
+    const int length = asprintf(&whole, "%s\n[Install]\nWantedBy=%s\n", text, wanted_by);
+
+    if (length < 0)
+        return -ENOMEM;
+    const int error = atomic_file_write(&file, whole, (size_t)length);
+
+    free(whole);
+    return error;
+}
+
+/* Returns 0 or -errno. */
+[[nodiscard]] static int enable(const struct paths *paths)
 {
     if (mkdir(paths->wants, 0755) < 0 && errno != EEXIST)
         return -errno;
-    if (symlink(paths->unit, paths->link) < 0 && errno != EEXIST)
-        return -errno;
-    return rename(paths->draft, paths->unit) < 0 ? -errno : 0;
+    return symlink(paths->unit, paths->link) < 0 && errno != EEXIST ? -errno : 0;
 }
 
 static void disable(const struct paths *paths)
@@ -79,14 +91,14 @@ static void disable(const struct paths *paths)
 bool unit_file_add(const struct unit_file *file, const char *text, FILE *err)
 {
     const struct paths paths = paths_of(file);
-    int result = write_draft(paths.draft, text, file->wanted_by);
+    int result = enable(&paths);
 
+    /* The unit appears last, so one that exists is complete and was enabled. */
     if (result == 0)
-        result = publish(&paths);
+        result = write_unit(&paths, text, file->wanted_by);
     if (result == 0)
         return reload_systemd(err);
     disable(&paths);
-    (void)unlink(paths.draft);
     return CLI_FAIL(false, err, "cannot write %s: %s", paths.unit, strerror(-result));
 }
 

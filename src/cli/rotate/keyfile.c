@@ -2,6 +2,7 @@
 #include "keyfile.h"
 
 #include "common/fd.h"
+#include "text/atomic_file.h"
 #include "text/textfile.h"
 #include "text/utf8.h"
 
@@ -111,7 +112,7 @@ bool keytext_insert(const struct keytext *before, const uint8_t key[static KEY_B
     return length < KEYTEXT_MAX && keytext_parse(ret);
 }
 
-#define TEMPORARY_NAME ".vipgossip-rotate.tmp"
+#define DRAFT_NAME     ".vipgossip-rotate.tmp" /* NAME.new might be the operator's own file */
 #define ACL_XATTR      "system.posix_acl_access"
 #define ATTRIBUTES_MAX 4096 /* buffer size for the list of xattr names, and for one value */
 
@@ -173,38 +174,32 @@ int keyfile_read(int fd, char *text, size_t size)
     return 0;
 }
 
-[[nodiscard]] static int write_copy(int fd, int original, const char *text)
+/* Gives the draft the owner, attributes and mode of the key file `arg`. */
+[[nodiscard]] static int copy_permissions(int fd, const void *arg)
 {
+    const struct keyfile *file = arg;
     struct stat status;
 
-    if (fstat(original, &status) < 0 || fchown(fd, status.st_uid, status.st_gid) < 0)
+    if (fstat(file->original, &status) < 0 || fchown(fd, status.st_uid, status.st_gid) < 0)
         return -errno;
-    const int error = copy_attributes(original, fd);
+    const int error = copy_attributes(file->original, fd);
     if (error < 0)
         return error;
-    if (fchmod(fd, status.st_mode & ACCESSPERMS) < 0)
-        return -errno;
-    const ssize_t written = write(fd, text, strlen(text));
-    if (written < 0 || fsync(fd) < 0)
-        return -errno;
-    return (size_t)written == strlen(text) ? 0 : -ENOSPC;
+    return fchmod(fd, status.st_mode & ACCESSPERMS) < 0 ? -errno : 0;
 }
 
 int keyfile_replace(const struct keyfile *file, const char *text)
 {
-    (void)unlinkat(file->directory, TEMPORARY_NAME, 0); /* may be left over from a killed run */
-    const int fd =
-        openat(file->directory, TEMPORARY_NAME, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    if (fd < 0)
-        return -errno;
-    int error = write_copy(fd, file->original, text);
-    if (close(fd) < 0 && error == 0)
-        error = -errno;
-    if (error == 0 && renameat(file->directory, TEMPORARY_NAME, file->directory, file->name) < 0)
-        error = -errno;
-    if (error < 0)
-        (void)unlinkat(file->directory, TEMPORARY_NAME, 0);
-    else
+    const struct atomic_file copy = {.directory = file->directory,
+                                     .name = file->name,
+                                     .draft = DRAFT_NAME,
+                                     .mode = 0600,
+                                     .is_synced = true,
+                                     .prepare = copy_permissions,
+                                     .arg = file};
+    const int error = atomic_file_write(&copy, text, strlen(text));
+
+    if (error == 0)
         (void)fsync(file->directory); /* the file is replaced even if this fails */
     return error;
 }

@@ -8,6 +8,7 @@
 #include "ipc/control.h"
 #include "launch/privilege.h"
 #include "log/log.h"
+#include "text/atomic_file.h"
 #include "text/textfile.h"
 
 #include <errno.h>
@@ -206,20 +207,9 @@ static bool read_voted_note(const char *path, struct abstain_note *ret)
 
 int note_write(const char *path, const char *text)
 {
-    char temporary[CONF_PATH_MAX + 32];
+    const struct atomic_file file = {.directory = AT_FDCWD, .name = path, .mode = 0644};
 
-    (void)snprintf(temporary, sizeof(temporary), "%s.new", path);
-    (void)unlink(temporary);
-    const int fd = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
-    if (fd < 0)
-        return -errno;
-    int result = write(fd, text, strlen(text)) == (ssize_t)strlen(text) ? 0 : -EIO;
-    (void)close(fd);
-    if (result == 0 && rename(temporary, path) < 0)
-        result = -errno;
-    if (result < 0)
-        (void)unlink(temporary);
-    return result;
+    return atomic_file_write(&file, text, strlen(text));
 }
 
 [[nodiscard]] static int write_voted_note(const char *path, const struct abstain_note *note)

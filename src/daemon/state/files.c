@@ -6,6 +6,7 @@
 #include "common/number.h"
 #include "conf/value.h"
 #include "log/log.h"
+#include "text/atomic_file.h"
 #include "text/buffer.h"
 #include "text/textfile.h"
 
@@ -70,25 +71,6 @@ static void cluster_file_read(const struct conf *conf, const struct cluster_file
     }
 }
 
-/* Writes and syncs a new file. Returns 0 or -errno. */
-[[nodiscard]] static int write_new(int directory, const char *name, const char *text, size_t length)
-{
-    int error = 0;
-
-    (void)unlinkat(directory, name, 0); /* a crash may have left it behind */
-    const int fd = openat(directory, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
-    if (fd < 0)
-        return -errno;
-    const ssize_t written = write(fd, text, length);
-    if (written < 0 || fsync(fd) < 0)
-        error = -errno;
-    else if ((size_t)written < length)
-        error = -ENOSPC;
-    if (close(fd) < 0 && error == 0)
-        error = -errno;
-    return error;
-}
-
 static bool has_content(int directory, const char *name, const char *text, size_t length)
 {
     const int fd = openat(directory, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
@@ -110,19 +92,17 @@ static bool has_content(int directory, const char *name, const char *text, size_
 [[nodiscard]] static int file_replace(int directory, const char *name, const char *text,
                                       size_t length)
 {
-    char new_name[NAME_MAX];
+    const struct atomic_file file = {
+        .directory = directory, .name = name, .mode = 0644, .is_synced = true};
 
     if (directory < 0)
         return directory;
     if (has_content(directory, name, text, length))
         return 0;
-    (void)snprintf(new_name, sizeof(new_name), "%s.new", name);
-    const int error = write_new(directory, new_name, text, length);
+    const int error = atomic_file_write(&file, text, length);
     if (error < 0)
         return error;
-    if (renameat(directory, new_name, directory, name) < 0 || fsync(directory) < 0)
-        return -errno;
-    return 0;
+    return fsync(directory) < 0 ? -errno : 0;
 }
 
 #define DRAINED_FILE "drained"

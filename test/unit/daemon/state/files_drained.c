@@ -175,12 +175,11 @@ static void test_a_write_that_is_cut_anywhere_leaves_what_was_kept_before(void *
     (void)signal(SIGXFSZ, SIG_IGN);
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &before), 0);
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &nothing), 0);
-    assert_true(keep(place, &drain, true, 1) < 0);
+    assert_int_equal(keep(place, &drain, true, 1), -ENOSPC); /* one byte, which means all VIPs */
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &before), 0);
     (void)snprintf(fresh, sizeof fresh, "%s.new", place->file);
-    assert_int_equal(access(fresh, F_OK), 0); /* cut behind its first byte, which means all */
+    assert_int_equal(access(fresh, F_OK), -1);
     assert_kept(place, false, 6);
-    assert_int_equal(unlink(fresh), 0);
     assert_int_equal(symlink("/etc/passwd", fresh), 0); /* nobody's bait is followed */
     assert_int_equal(keep(place, &drain, true, 1), 0);
     assert_int_equal(access(fresh, F_OK), -1);

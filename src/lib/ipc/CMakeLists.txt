@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_library(ipc SOURCES alive.c archive.c channel.c keeper_messages.c loop.c messages.c
-  parcel_message.c setup.c status.c LINK vg_conf)
+  parcel_message.c route_error.c setup.c status.c LINK vg_conf)
 vg_library(ipc_uv SOURCES channel_uv.c LINK vg_ipc PkgConfig::UV)
 
 # IPC_BUILD is a digest of the version and of the headers that the programs share. Programs with

@@ -42,7 +42,7 @@ static struct ipc_message link_message(uint16_t type, const struct action *actio
 {
     struct ipc_message message = {.type = type,
                                   .vip = action->link.vip,
-                                  .address = action->link.rank,
+                                  .rank = action->link.rank,
                                   .deadline_ns = action->link.since.ns};
 
     memcpy(message.mac, action->link.mac, sizeof message.mac);

@@ -179,7 +179,7 @@ static void report_link_frame(struct keeper *keeper, unsigned vip, const struct 
     const bool is_probe = link->kind == FRAME_LINK_PROBE;
     struct ipc_message message = {.type = is_probe ? IPC_LINK_PROBED : IPC_LINK_REPLIED,
                                   .vip = (uint16_t)vip,
-                                  .address = is_probe ? link->rank : 0};
+                                  .rank = is_probe ? link->rank : 0};
 
     memcpy(message.mac, link->mac, sizeof(message.mac));
     engine_link_try_send(&keeper->engine, &message);

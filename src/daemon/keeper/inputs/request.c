@@ -80,7 +80,7 @@ static void handle_request(struct keeper *keeper, const struct ipc_message *mess
         pinger_send(keeper, message);
         break;
     case IPC_LINK_PROBE:
-        probe_link(keeper, message->vip, (uint8_t)message->address, message->mac);
+        probe_link(keeper, message->vip, (uint8_t)message->rank, message->mac);
         break;
     case IPC_LINK_REPLY:
         link_frames_reply(keeper, message->vip, message->mac);

@@ -18,6 +18,7 @@
 
 #include "common/clock.h"
 #include "common/sole.h"
+#include "ipc/route_error.h"
 #include "log/log.h"
 
 #include <errno.h>

@@ -36,7 +36,7 @@ static void test_an_echo_reply_without_a_peer_is_dropped(void **)
 static void test_a_survey_names_a_host_and_no_peer(void **)
 {
     const struct ipc_message message = {.type = IPC_SURVEYED,
-                                        .address = IPC_SURVEYED_NAMED,
+                                        .surveyed = IPC_SURVEYED_NAMED,
                                         .reason = REACH_HOST,
                                         .neighbour = 0x0a000001};
     struct event event;
@@ -49,7 +49,7 @@ static void test_a_survey_names_a_host_and_no_peer(void **)
     assert_true(event.reach.has_named);
     assert_false(event.reach.has_neighbours);
     assert_true(convert(
-        (struct ipc_message){.type = IPC_SURVEYED, .address = IPC_SURVEYED_NEIGHBOURS}, &event));
+        (struct ipc_message){.type = IPC_SURVEYED, .surveyed = IPC_SURVEYED_NEIGHBOURS}, &event));
     assert_true(event.reach.has_neighbours && !event.reach.has_named);
 }
 

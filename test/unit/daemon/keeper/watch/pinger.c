@@ -159,14 +159,14 @@ static void test_a_survey_reports_the_best_reply_of_one_round(void **state)
     struct ipc_message result = survey(&cable, 0);
     assert_int_equal(result.reason, REACH_HOST);
     assert_int_equal(result.neighbour, HOST);
-    assert_int_equal(result.address, IPC_SURVEYED_NAMED | IPC_SURVEYED_NEIGHBOURS);
+    assert_int_equal(result.surveyed, IPC_SURVEYED_NAMED | IPC_SURVEYED_NEIGHBOURS);
 
     receive_arp(&cable, GATEWAY, 0);
     receive_arp(&cable, HOST, 0);
     result = survey(&cable, 0);
     assert_int_equal(result.reason, REACH_GATEWAY);
     assert_int_equal(result.neighbour, GATEWAY);
-    assert_int_equal(result.address, IPC_SURVEYED_NEIGHBOURS);
+    assert_int_equal(result.surveyed, IPC_SURVEYED_NEIGHBOURS);
     assert_int_equal(survey(&cable, 0).reason, REACH_NOTHING);
     unplug(&cable);
 }

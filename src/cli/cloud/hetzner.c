@@ -40,8 +40,7 @@ static bool find_in_page(const json_t *page, struct move *move)
     const json_t *floating_ip;
     size_t i;
 
-    json_array_foreach(json_object_get(page, "floating_ips"), i, floating_ip)
-    {
+    json_array_foreach (json_object_get(page, "floating_ips"), i, floating_ip) {
         if (!covers_address(floating_ip, move))
             continue;
         (void)snprintf(move->resource, sizeof(move->resource), "%" PRId64,

@@ -75,8 +75,7 @@ static enum hold query_hold(struct call *call, const struct move *move)
             hold = HOLD_NO;
         client_close(&client);
     }
-    json_array_foreach(json_object_get(facts, "vips"), i, vip)
-    {
+    json_array_foreach (json_object_get(facts, "vips"), i, vip) {
         if (json_field_is(vip, "name", call->vip) && json_field_is(vip, "state", "holding"))
             hold = HOLD_YES;
     }

@@ -189,17 +189,22 @@ static bool find_state_dir(const struct invocation *invocation, char ret[static 
 static void plan_view(struct view *view, const json_t *events)
 {
     const size_t count = json_array_size(events);
+    const json_t *event;
+    size_t i;
 
     view->skip = view->newest_only && count > NEWEST_COUNT ? count - NEWEST_COUNT : 0;
-    for (size_t i = 0; i < count; i++)
-        make_room(view, json_array_get(events, i));
+    json_array_foreach (events, i, event)
+        make_room(view, event);
 }
 
 static void show_events(struct view *view, const json_t *events)
 {
+    const json_t *event;
+    size_t i;
+
     plan_view(view, events);
-    for (size_t i = 0; i < json_array_size(events); i++)
-        show_event(view, json_array_get(events, i));
+    json_array_foreach (events, i, event)
+        show_event(view, event);
 }
 
 static void mention_omitted(const struct invocation *invocation, const struct view *view)

@@ -49,9 +49,11 @@ static void set_addresses(const struct snapshot *facts, const struct snapshot_vi
     const json_t *list =
         json_object_get(json_array_get(vips, (size_t)(vip - facts->vips)), "addresses");
     char text[CONF_ADDRESSES_MAX * CONF_ADDRESS_TEXT] = "";
+    const json_t *each;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const char *address = json_string_value(json_array_get(list, i));
+    json_array_foreach (list, i, each) {
+        const char *address = json_string_value(each);
 
         if (address != nullptr)
             (void)buffer_append(text, sizeof(text), "%s%.*s", i > 0 ? " " : "",

@@ -243,13 +243,16 @@ static void print_fact(const struct text *text, const struct family *family, con
 static void print_families(struct text *text, const struct family *families, const char *label,
                            const json_t *list)
 {
+    const json_t *element;
+    size_t i;
+
     for (const struct family *family = families; family->name != nullptr; family++) {
         print_head(text, family->name, family->unit == UNIT_TOTAL ? TYPE_COUNTER : TYPE_GAUGE,
                    family->help);
         if (label == nullptr)
             print_fact(text, family, nullptr, list);
-        for (size_t i = 0; i < json_array_size(list); i++)
-            print_fact(text, family, label, json_array_get(list, i));
+        json_array_foreach (list, i, element)
+            print_fact(text, family, label, element);
     }
 }
 

@@ -73,8 +73,7 @@ static size_t secret_at(const json_t *secrets, const char *text)
     const json_t *item;
     size_t i;
 
-    json_array_foreach(secrets, i, item)
-    {
+    json_array_foreach (secrets, i, item) {
         const size_t length = json_string_length(item);
 
         if (length > longest && strncmp(text, json_string_value(item), length) == 0)

@@ -445,8 +445,7 @@ static void print_problems(const struct style *style, enum status status, const 
     const json_t *problem;
     size_t i;
 
-    json_array_foreach(list, i, problem)
-    {
+    json_array_foreach (list, i, problem) {
         if (json_field_is_true(problem, "folded"))
             continue;
         print_headline(style, status, json_field_text_or(problem, "text", "?"));

@@ -286,8 +286,10 @@ static bool is_alike(const json_t *one, const json_t *other)
 /* Lists a problem that several VIPs share once, if one remedy serves them all. */
 static void merge_equal(json_t *list)
 {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        json_t *first = json_array_get(list, i);
+    json_t *first;
+    size_t i;
+
+    json_array_foreach (list, i, first) {
         json_t *merged = json_array(); /* owns the strings of `others` */
         struct snapshot_list others = {};
 
@@ -363,10 +365,12 @@ static json_t *collect_values(const struct problems *problems, const char *key)
 {
     const json_t *const lists[] = {problems->critical, problems->warnings};
     json_t *ret = json_array();
+    const json_t *problem;
+    size_t i;
 
     for (size_t l = 0; l < ARRAY_SIZE(lists); l++)
-        for (size_t i = 0; i < json_array_size(lists[l]); i++)
-            (void)json_array_append(ret, json_object_get(json_array_get(lists[l], i), key));
+        json_array_foreach (lists[l], i, problem)
+            (void)json_array_append(ret, json_object_get(problem, key));
     return ret;
 }
 
@@ -379,14 +383,13 @@ json_t *problems_split(const char *text, const char *remedy)
 static json_t *collect_parts(const struct problems *problems)
 {
     json_t *ret = collect_values(problems, "marked");
+    const json_t *marked;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(ret); i++) {
-        const json_t *marked = json_array_get(ret, i);
-
+    json_array_foreach (ret, i, marked)
         (void)json_array_set_new(ret, i,
                                  problems_split(json_field_text_or(marked, "text", ""),
                                                 json_field_text_or(marked, "remedy", "")));
-    }
     return ret;
 }
 

@@ -88,9 +88,12 @@ static bool could_serve(const struct snapshot_node *node, const struct snapshot_
  * JSON still lists them. */
 static void fold_failures(const json_t *list, const char *check)
 {
-    for (size_t i = 0; i < json_array_size(list); i++)
-        if (json_field_is(json_array_get(list, i), "check", check))
-            (void)json_object_set_new(json_array_get(list, i), "folded", json_true());
+    json_t *problem;
+    size_t i;
+
+    json_array_foreach (list, i, problem)
+        if (json_field_is(problem, "check", check))
+            (void)json_object_set_new(problem, "folded", json_true());
 }
 
 /* A drained node ranks below an unhealthy one, so a forgotten drain prolongs the outage. */

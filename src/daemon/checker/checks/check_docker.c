@@ -241,13 +241,17 @@ static void on_nodes(void *arg, const struct fetch_reply *reply)
 static void store_managers(struct docker_state *engine, const json_t *document)
 {
     const json_t *list = json_object_get(json_object_get(document, "Swarm"), "RemoteManagers");
+    const json_t *manager;
+    size_t i;
 
     engine->manager_count = 0;
-    for (size_t i = 0; i < json_array_size(list) && engine->manager_count < IPC_MANAGERS_MAX; i++) {
-        const char *text = json_string_value(json_object_get(json_array_get(list, i), "Addr"));
+    json_array_foreach (list, i, manager) {
+        const char *text = json_string_value(json_object_get(manager, "Addr"));
         char host[CONF_HOST_MAX + 1];
         uint16_t port;
 
+        if (engine->manager_count == IPC_MANAGERS_MAX)
+            break;
         if (text != nullptr && conf_split_host_port(text, host, &port) &&
             conf_address_parse(host, &engine->managers[engine->manager_count]))
             engine->manager_count++;

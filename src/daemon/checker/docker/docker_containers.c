@@ -37,9 +37,11 @@ static bool has_label(const json_t *labels, const char *name)
 static bool has_name(const json_t *item, const char *name)
 {
     const json_t *names = json_object_get(item, "Names");
+    const json_t *each;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        const char *text = json_string_value(json_array_get(names, i));
+    json_array_foreach (names, i, each) {
+        const char *text = json_string_value(each);
 
         if (text != nullptr && text[0] == '/' && strcmp(text + 1, name) == 0)
             return true;
@@ -165,13 +167,14 @@ static void note_exit(struct container *container)
 /* Reveals a restart whose events were missed. */
 static bool has_new_endpoint(json_t *before, const json_t *after)
 {
-    for (void *at = json_object_iter(before); at != nullptr;
-         at = json_object_iter_next(before, at)) {
-        const json_t *endpoint = json_object_get(after, json_object_iter_key(at));
+    const char *name;
+    const json_t *former;
+
+    json_object_foreach (before, name, former) {
+        const json_t *endpoint = json_object_get(after, name);
 
         if (endpoint != nullptr &&
-            !docker_string_is(endpoint, "EndpointID",
-                              docker_string(json_object_iter_value(at), "EndpointID")))
+            !docker_string_is(endpoint, "EndpointID", docker_string(former, "EndpointID")))
             return true;
     }
     return false;
@@ -269,10 +272,10 @@ bool containers_apply_list(struct containers *containers, const struct container
 {
     json_t *list = parse_reply(reply);
     const bool is_list = json_is_array(list);
+    json_t *item;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        json_t *item = json_array_get(list, i);
-
+    json_array_foreach (list, i, item) {
         if (!belongs_to_table(containers, item))
             continue;
         struct container *container = find_container(containers, docker_string(item, "Id"));
@@ -323,10 +326,11 @@ void containers_free(struct containers *containers)
 void containers_find_similar(struct containers *containers, const char *json, size_t length)
 {
     json_t *list = docker_parse(json, length);
+    const json_t *item;
+    size_t i;
 
     containers->similar[0] = '\0';
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *item = json_array_get(list, i);
+    json_array_foreach (list, i, item) {
         const char *service = docker_string(json_object_get(item, "Labels"), LABEL_SWARM_SERVICE);
 
         if (strcmp(service, containers->name) == 0) {
@@ -550,10 +554,12 @@ static void apply_filtered_list(const struct containers *containers, struct cont
                                 const json_t *list, const struct containers_reply *reply)
 {
     json_t *item = nullptr;
+    json_t *each;
+    size_t i;
 
-    for (size_t i = 0; item == nullptr && i < json_array_size(list); i++)
-        if (docker_string_is(json_array_get(list, i), "Id", container->id))
-            item = json_array_get(list, i);
+    json_array_foreach (list, i, each)
+        if (item == nullptr && docker_string_is(each, "Id", container->id))
+            item = each;
     if (is_lagging(container, item, reply->sent_ns))
         return;
     if (item != nullptr && belongs_to_table(containers, item)) {

@@ -26,9 +26,11 @@ unsigned networks_needed_facts(const struct container *container)
     const json_t *labels = json_object_get(container->facts[CONTAINER_ENTRY], "Labels");
     const bool is_task = json_object_get(labels, LABEL_SWARM_SERVICE) != nullptr;
     size_t routed = 0;
+    const char *name;
+    const json_t *endpoint;
 
-    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at))
-        routed += has_gateway(json_object_iter_value(at)) ? 1 : 0;
+    json_object_foreach (all, name, endpoint)
+        routed += has_gateway(endpoint) ? 1 : 0;
     const bool may_be_overlaid = routed == 0 || routed < json_object_size(all) ||
                                  (is_task && json_object_get(all, "bridge") == nullptr);
 
@@ -39,9 +41,11 @@ unsigned networks_needed_facts(const struct container *container)
 bool networks_are_gone(const struct container *container)
 {
     json_t *all = container_networks(container);
+    const char *name;
+    const json_t *endpoint;
 
-    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at))
-        if (json_object_get(container->left_networks, json_object_iter_key(at)) == nullptr)
+    json_object_foreach (all, name, endpoint)
+        if (json_object_get(container->left_networks, name) == nullptr)
             return false;
     return json_object_size(container->left_networks) > 0;
 }
@@ -50,10 +54,12 @@ bool networks_are_gone(const struct container *container)
 static const json_t *find_network(const struct container *container, const char *name)
 {
     const json_t *all = container->facts[CONTAINER_NETWORKS];
+    const json_t *network;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(all); i++)
-        if (docker_string_is(json_array_get(all, i), "Name", name))
-            return json_array_get(all, i);
+    json_array_foreach (all, i, network)
+        if (docker_string_is(network, "Name", name))
+            return network;
     return nullptr;
 }
 
@@ -86,14 +92,13 @@ uint16_t networks_find_port(const struct container *container, const struct ipc_
                             bool is_of_host)
 {
     const json_t *all = ports_of(container);
+    const json_t *each;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const json_t *each = json_array_get(all, i);
-
+    json_array_foreach (all, i, each)
         if (is_published(each) &&
             matches_port(each, is_of_host ? "PublicPort" : "PrivatePort", port))
             return port_number(each, "PrivatePort");
-    }
     return 0;
 }
 
@@ -102,9 +107,10 @@ unsigned networks_list_ports(const struct container *container, bool with_expose
 {
     const json_t *all = ports_of(container);
     unsigned count = 0;
+    const json_t *each;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(all) && count < IPC_PORTS_MAX; i++) {
-        const json_t *each = json_array_get(all, i);
+    json_array_foreach (all, i, each) {
         const uint16_t number = port_number(each, "PrivatePort");
         const struct ipc_port port = {
             number, number, docker_string_is(each, "Type", "udp") ? IPPROTO_UDP : IPPROTO_TCP};
@@ -119,6 +125,8 @@ unsigned networks_list_ports(const struct container *container, bool with_expose
             continue;
         memmove(&ret[at + 1], &ret[at], (count++ - at) * sizeof(port));
         ret[at] = port;
+        if (count == IPC_PORTS_MAX)
+            break;
     }
     return count;
 }
@@ -137,6 +145,8 @@ const char *networks_unsupported_kind(const struct container *container)
     const char *mode = docker_string(config, "NetworkMode");
     json_t *all = container_networks(container);
     struct ipc_port unused[IPC_PORTS_MAX];
+    const char *name;
+    const json_t *endpoint;
 
     if (strcmp(mode, "host") == 0 || json_object_get(all, "host") != nullptr)
         return "host";
@@ -146,23 +156,22 @@ const char *networks_unsupported_kind(const struct container *container)
         return "container";
     if (networks_list_ports(container, false, unused) > 0)
         return nullptr;
-    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at))
-        if (direct_driver(container, json_object_iter_key(at)) != nullptr)
-            return direct_driver(container, json_object_iter_key(at));
+    json_object_foreach (all, name, endpoint)
+        if (direct_driver(container, name) != nullptr)
+            return direct_driver(container, name);
     return nullptr;
 }
 
 bool networks_has_mesh(const struct container *container)
 {
     json_t *all = container_networks(container);
+    const char *name;
+    const json_t *endpoint;
 
-    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at)) {
-        const char *name = json_object_iter_key(at);
-
+    json_object_foreach (all, name, endpoint)
         if (strcmp(name, "ingress") == 0 ||
             json_is_true(json_object_get(find_network(container, name), "Ingress")))
             return true;
-    }
     return false;
 }
 
@@ -171,13 +180,14 @@ bool networks_reachable_unmapped(const struct container *container,
 {
     const json_t *ports = ports_of(container);
     const char *obstacle = networks_unsupported_kind(container);
+    const json_t *each;
+    size_t i;
 
     if (obstacle != nullptr)
         return strcmp(obstacle, "host") == 0 || strcmp(obstacle, "container") == 0;
     if (networks_has_mesh(container))
         return true;
-    for (size_t i = 0; i < json_array_size(ports); i++) {
-        const json_t *each = json_array_get(ports, i);
+    json_array_foreach (ports, i, each) {
         const uint16_t public = port_number(each, "PublicPort");
         struct conf_address host;
         const bool is_elsewhere = conf_address_parse(docker_string(each, "IP"), &host) &&
@@ -231,13 +241,13 @@ static const json_t *find_address(const struct container *container, int family,
     json_t *all = container_networks(container);
     const json_t *best = nullptr;
     const char *best_name = "";
+    const char *name;
+    const json_t *endpoint;
 
     if (read_address(container->facts[CONTAINER_GATEWAY],
                      family == AF_INET ? "IPv4Address" : "IPv6Address", ret))
         return container->facts[CONTAINER_GATEWAY];
-    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at)) {
-        const json_t *endpoint = json_object_iter_value(at);
-        const char *name = json_object_iter_key(at);
+    json_object_foreach (all, name, endpoint) {
         const int order = best != nullptr ? compare_endpoints(endpoint, best) : 1;
         struct conf_address address;
 
@@ -278,11 +288,13 @@ const char *networks_bypass_driver(const struct container *container,
                                    const struct conf_address *address)
 {
     json_t *all = container_networks(container);
+    const char *name;
+    const json_t *endpoint;
 
-    for (void *at = json_object_iter(all); at != nullptr; at = json_object_iter_next(all, at)) {
-        const char *driver = direct_driver(container, json_object_iter_key(at));
+    json_object_foreach (all, name, endpoint) {
+        const char *driver = direct_driver(container, name);
 
-        if (driver != nullptr && is_in_network(json_object_iter_value(at), address))
+        if (driver != nullptr && is_in_network(endpoint, address))
             return driver;
     }
     return nullptr;
@@ -294,9 +306,10 @@ uint16_t networks_host_port(const struct container *container, const struct ipc_
 {
     const json_t *all = ports_of(container);
     uint16_t lowest = 0;
+    const json_t *each;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const json_t *each = json_array_get(all, i);
+    json_array_foreach (all, i, each) {
         const uint16_t public = port_number(each, "PublicPort");
         const char *host = docker_string(each, "IP");
 

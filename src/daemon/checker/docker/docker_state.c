@@ -108,13 +108,12 @@ static int signal_number(const char *text)
 
 static bool has_fixed_port(json_t *bindings)
 {
-    for (void *at = json_object_iter(bindings); at != nullptr;
-         at = json_object_iter_next(bindings, at)) {
-        const json_t *first = json_array_get(json_object_iter_value(at), 0);
+    const char *port;
+    const json_t *hosts;
 
-        if (number_leading(docker_string(first, "HostPort"), 10) > 0)
+    json_object_foreach (bindings, port, hosts)
+        if (number_leading(docker_string(json_array_get(hosts, 0), "HostPort"), 10) > 0)
             return true;
-    }
     return false;
 }
 

@@ -110,9 +110,14 @@ const char *nodes_parse(const char *body, size_t length, const struct stack *sta
 {
     json_t *nodes = docker_parse(body, length);
     const char *error = json_is_array(nodes) ? nullptr : "malformed reply to /nodes";
+    json_t *node;
+    size_t i;
 
-    for (size_t i = 0; error == nullptr && i < json_array_size(nodes); i++)
-        error = parse_node(json_array_get(nodes, i), stack, ret);
+    json_array_foreach (nodes, i, node) {
+        error = parse_node(node, stack, ret);
+        if (error != nullptr)
+            break;
+    }
     if (error != nullptr || json_array_size(nodes) > SWARM_EXCEPTIONS_MAX)
         ret->key_count = 0; /* a partial list would make the other nodes look removed */
     json_decref(nodes);
@@ -185,14 +190,17 @@ static void on_service_tasks(void *arg, const struct fetch_reply *reply)
 {
     struct stack *stack = arg;
     json_t *tasks = parse_tasks(stack, reply);
+    const json_t *item;
+    size_t i;
 
     if (tasks == nullptr)
         return;
     stack->count = 0;
-    for (size_t i = 0; i < json_array_size(tasks) && stack->count < NODES_MAX; i++) {
-        const json_t *item = json_array_get(tasks, i);
+    json_array_foreach (tasks, i, item) {
         const uint64_t key = nodes_key(docker_string(item, "NodeID"));
 
+        if (stack->count == NODES_MAX)
+            break;
         if (should_run(item) && strcmp(docker_string(item, "ServiceID"), stack->service) == 0 &&
             !stack_includes(stack, key))
             stack->keys[stack->count++] = key;
@@ -204,12 +212,13 @@ static void on_own_tasks(void *arg, const struct fetch_reply *reply)
 {
     struct stack *stack = arg;
     json_t *tasks = parse_tasks(stack, reply);
+    const json_t *item;
+    size_t i;
 
     if (tasks == nullptr)
         return;
     stack->service[0] = '\0';
-    for (size_t i = 0; i < json_array_size(tasks); i++) {
-        const json_t *item = json_array_get(tasks, i);
+    json_array_foreach (tasks, i, item) {
         const char *service = docker_string(item, "ServiceID");
 
         if (should_run(item) && runs_daemon(item) && is_id(service) &&

@@ -104,8 +104,11 @@ static const char *meant_label(const char *key)
 
 bool labels_are_ours(json_t *labels)
 {
-    for (void *at = json_object_iter(labels); at != nullptr; at = json_object_iter_next(labels, at))
-        if (is_ours(json_object_iter_key(at)))
+    const char *key;
+    const json_t *value;
+
+    json_object_foreach (labels, key, value)
+        if (is_ours(key))
             return true;
     return false;
 }
@@ -136,6 +139,8 @@ static void find_service_name(const json_t *entry, const json_t *inherited, stru
     const char *name = uninherited_label(labels, inherited, LABEL_SWARM_SERVICE);
     const char *project = "";
     char whole[512];
+    const json_t *each;
+    size_t i;
 
     ret->is_of_swarm = name[0] != '\0';
     if (name[0] == '\0') {
@@ -143,9 +148,11 @@ static void find_service_name(const json_t *entry, const json_t *inherited, stru
         project = name[0] != '\0' ? docker_string(labels, "com.docker.compose.project") : "";
     }
     /* The other names, such as "/web/db", come from links. */
-    for (size_t i = 0; name[0] == '\0' && i < json_array_size(names); i++) {
-        const char *text = json_string_value(json_array_get(names, i));
+    json_array_foreach (names, i, each) {
+        const char *text = json_string_value(each);
 
+        if (name[0] != '\0')
+            break;
         if (text != nullptr && text[0] != '\0' && strchr(text + 1, '/') == nullptr)
             name = text[0] == '/' ? text + 1 : text;
     }
@@ -314,18 +321,18 @@ void labels_read(const json_t *entry, const json_t *inherited, struct labels *re
     char item[IPC_SUBJECT_MAX];
     bool has_typo = false;
     bool wants_ports = false;
+    const char *key;
+    const json_t *label;
 
     memset(ret, 0, sizeof(*ret));
     find_service_name(entry, inherited, ret);
-    for (void *at = json_object_iter(labels); at != nullptr;
-         at = json_object_iter_next(labels, at)) {
-        const char *key = json_object_iter_key(at);
+    json_object_foreach (labels, key, label) {
         const char **value = strcmp(key, LABEL_ADDRESS) == 0  ? &addresses
                              : strcmp(key, LABEL_PORTS) == 0  ? &ports
                              : strcmp(key, LABEL_EGRESS) == 0 ? &egress
                                                               : nullptr;
 
-        if (json_equal(json_object_iter_value(at), json_object_get(inherited, key))) {
+        if (json_equal(label, json_object_get(inherited, key))) {
             if (value != nullptr)
                 labels_add_mistake(mistakes, IPC_MISTAKE_INHERITED, ret->service, key);
             wants_ports = wants_ports || value == &ports;
@@ -371,15 +378,18 @@ void labels_read_service(const json_t *service, struct labels *ret)
 
 void labels_check_services(const json_t *services, struct ipc_mistakes *mistakes)
 {
-    for (size_t i = 0; i < json_array_size(services); i++) {
-        const json_t *spec = json_object_get(json_array_get(services, i), "Spec");
+    const json_t *service;
+    size_t i;
+
+    json_array_foreach (services, i, service) {
+        const json_t *spec = json_object_get(service, "Spec");
         const json_t *task = json_object_get(spec, "TaskTemplate");
         const json_t *visible = json_object_get(json_object_get(task, "ContainerSpec"), "Labels");
         json_t *labels = json_object_get(spec, "Labels");
+        const char *key;
+        const json_t *value;
 
-        for (void *at = json_object_iter(labels); at != nullptr;
-             at = json_object_iter_next(labels, at)) {
-            const char *key = json_object_iter_key(at);
+        json_object_foreach (labels, key, value) {
             const char *meant = meant_label(key);
 
             if (is_ours(key) && json_object_get(visible, meant) == nullptr)

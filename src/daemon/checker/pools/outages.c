@@ -16,11 +16,12 @@ void outages_note_services(struct outage *outages, const struct conf *conf, uint
                            const json_t *services)
 {
     struct labels labels;
+    const json_t *service;
+    size_t i;
 
     EACH_BIT (vip, vips)
         outages[vip].expected[0] = '\0';
-    for (size_t i = 0; i < json_array_size(services); i++) {
-        const json_t *service = json_array_get(services, i);
+    json_array_foreach (services, i, service) {
         const json_t *mode = json_object_get(json_object_get(service, "Spec"), "Mode");
 
         labels_read_service(service, &labels);
@@ -40,10 +41,11 @@ void outages_note_services(struct outage *outages, const struct conf *conf, uint
 void outages_note_tasks(struct outage *outage, const json_t *tasks)
 {
     const char *latest = "";
+    const json_t *task;
+    size_t i;
 
     outage->has_ended = json_is_array(tasks) && outage->is_global;
-    for (size_t i = 0; i < json_array_size(tasks); i++) {
-        const json_t *task = json_array_get(tasks, i);
+    json_array_foreach (tasks, i, task) {
         const json_t *status = json_object_get(task, "Status");
 
         if (docker_string_is(task, "DesiredState", "running") ||

@@ -199,7 +199,8 @@ json_t *vector_judge_step(struct vector_judge *judge, const json_t *step)
     const json_t *will = json_object_get(step, "will");
     const char *name;
     json_t *facts;
-    json_object_foreach(json_object_get(step, "knows"), name, facts) learn(judge, name, facts);
+    json_object_foreach (json_object_get(step, "knows"), name, facts)
+        learn(judge, name, facts);
     if (record != nullptr)
         vector_json_read_record(record, &judge->core.record);
     if (json_object_get(step, "renews") != nullptr)

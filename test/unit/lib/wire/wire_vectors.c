@@ -65,8 +65,8 @@ static void check_vector(const json_t *vector, json_t *wrong)
     bool right = vector_judge_init(judge, json_object_get(vector, "node")) == (refused ? -1 : 0);
     size_t at;
     json_t *step;
-    json_array_foreach(json_object_get(vector, "steps"), at, step) right =
-        right && step_is_right(judge, name, step);
+    json_array_foreach (json_object_get(vector, "steps"), at, step)
+        right = right && step_is_right(judge, name, step);
     if (!right)
         (void)json_array_append_new(wrong, json_string(name));
     free(judge);
@@ -85,8 +85,7 @@ static unsigned visit_all(void (*visit)(const json_t *vector, json_t *context), 
         json_t *file = load(entry->d_name);
         size_t at;
         json_t *vector;
-        json_array_foreach(json_object_get(file, "vectors"), at, vector)
-        {
+        json_array_foreach (json_object_get(file, "vectors"), at, vector) {
             visit(vector, context);
             count++;
         }
@@ -110,8 +109,8 @@ static void collect_labels(const json_t *vector, json_t *labels)
 {
     size_t at;
     json_t *step;
-    json_array_foreach(json_object_get(vector, "steps"), at, step)(void)
-        json_object_update(labels, json_object_get(step, "counts"));
+    json_array_foreach (json_object_get(vector, "steps"), at, step)
+        (void)json_object_update(labels, json_object_get(step, "counts"));
 }
 
 static void test_the_vectors_show_every_drop(void **)

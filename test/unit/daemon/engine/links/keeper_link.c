@@ -461,6 +461,21 @@ static void test_until_the_keeper_has_switched_too_it_speaks_of_the_vip_that_wen
     close_pair(&pair);
 }
 
+/* With rank 0 the other holder would lose the VIP to a node of lower priority. */
+static void test_a_link_probe_keeps_its_rank_during_a_reload(void **)
+{
+    const struct ipc_message probed = {.type = IPC_LINK_PROBED, .vip = 1, .rank = 200, .mac = {2}};
+    struct pair pair;
+
+    open_pair(&pair);
+    switch_pair(&pair);
+    assert_int_equal(ipc_send(pair.keeper, &probed), 0);
+    keeper_link_read_all(&pair.link);
+    assert_int_equal(pair.last.type, IPC_LINK_PROBED);
+    assert_int_equal(pair.last.rank, 200);
+    close_pair(&pair);
+}
+
 static void test_an_index_that_neither_configuration_has_ends_the_link(void **)
 {
     const struct ipc_message bad = {
@@ -618,6 +633,7 @@ int main(void)
         cmocka_unit_test(test_a_full_socket_loses_no_probe_and_the_sync_follows_them),
         cmocka_unit_test(test_what_waits_names_no_node_and_no_vip_that_went),
         cmocka_unit_test(test_until_the_keeper_has_switched_too_it_speaks_of_the_vip_that_went),
+        cmocka_unit_test(test_a_link_probe_keeps_its_rank_during_a_reload),
         cmocka_unit_test(test_an_index_that_neither_configuration_has_ends_the_link),
         cmocka_unit_test(test_a_configuration_that_is_refused_changes_no_index),
         cmocka_unit_test(test_messages_are_read_until_there_is_none),

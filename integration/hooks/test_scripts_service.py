@@ -248,6 +248,16 @@ def test_a_script_counts_however_it_is_wrapped(service):
             assert run_as_root(service, *command) == (REFUSED if owner else code), command
 
 
+def test_inline_code_may_name_a_missing_program_only_where_nobody_else_can_create_it(service):
+    safe = script(service.directory / "safe")
+    folder = service.directory / "folder"
+    folder.mkdir()
+    command = ("/bin/sh", "-c", f"{folder}/missing/program || {safe}")
+    assert run_as_root(service, *command) == 7
+    folder.chmod(0o1777)
+    assert run_as_root(service, *command) == REFUSED
+
+
 def test_arguments_that_are_not_executed_may_belong_to_anyone(service):
     safe = script(service.directory / "safe")
     home = service.directory / "home"

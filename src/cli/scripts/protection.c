@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "scripts/protection.h"
 
-#include "script/executed.h"
 #include "text/buffer.h"
 
 #include <endian.h>
@@ -25,6 +24,7 @@ struct walk {
     char *done;          /* resolved so far, PATH_MAX bytes; empty: the root directory */
     char rest[PATH_MAX]; /* yet to be resolved */
     unsigned links;
+    bool may_be_missing;
 };
 
 static bool is_trusted(uid_t uid, const struct passwd *user)
@@ -82,20 +82,26 @@ static void strip_last_component(char *path)
         *slash = '\0';
 }
 
+/* Returns whether an untrusted user could add entries beside the last component of `done`. */
+static bool others_may_create(const struct walk *walk)
+{
+    char directory[PATH_MAX];
+    struct stat status;
+
+    (void)snprintf(directory, sizeof(directory), "%s", walk->done);
+    strrchr(directory, '/')[1] = '\0';
+    return stat(directory, &status) < 0 || others_may_write(directory, &status, walk->user);
+}
+
 /* Prepends the target of the link at the end of `done` to `rest`. The link's owner matters only in
  * a sticky directory. */
 static bool follow_link(struct walk *walk, uid_t owner)
 {
     char next[PATH_MAX];
-    char directory[PATH_MAX];
-    struct stat status;
     const ssize_t length = readlink(walk->done, next, sizeof(next));
 
-    (void)snprintf(directory, sizeof(directory), "%s", walk->done);
-    strrchr(directory, '/')[1] = '\0';
     if (length <= 0 || (size_t)length + strlen(walk->rest) >= sizeof(next) ||
-        ++walk->links > LINKS_MAX || stat(directory, &status) < 0 ||
-        (!is_trusted(owner, walk->user) && others_may_write(directory, &status, walk->user)))
+        ++walk->links > LINKS_MAX || (!is_trusted(owner, walk->user) && others_may_create(walk)))
         return false;
     memcpy(next + length, walk->rest, strlen(walk->rest) + 1);
     memcpy(walk->rest, next, sizeof(next));
@@ -105,8 +111,8 @@ static bool follow_link(struct walk *walk, uid_t owner)
     return true;
 }
 
-/* Moves one component from `rest` to `done`. Returns false if it is missing, or if an untrusted
- * user could modify it. */
+/* Moves one component from `rest` to `done`. Returns false if an untrusted user could modify or
+ * create it, or if it is needed and missing. */
 static bool walk_step(struct walk *walk)
 {
     const char *name = walk->rest + strspn(walk->rest, "/");
@@ -124,15 +130,19 @@ static bool walk_step(struct walk *walk)
     memmove(walk->rest, name + length, strlen(name + length) + 1);
     if (is_dots)
         return true;
-    if (lstat(walk->done, &status) < 0)
-        return false;
+    if (lstat(walk->done, &status) < 0) {
+        walk->rest[0] = '\0';
+        return errno == ENOENT && walk->may_be_missing && !others_may_create(walk);
+    }
     return S_ISLNK(status.st_mode) ? follow_link(walk, status.st_uid)
                                    : !is_exposed(walk->done, &status, walk->user);
 }
 
-bool protection_check_path(const char *path, const struct passwd *user, char ret[static PATH_MAX])
+bool protection_check_file(const struct executed_file *file, const struct passwd *user,
+                           char ret[static PATH_MAX])
 {
-    struct walk walk = {.user = user, .done = ret};
+    struct walk walk = {.user = user, .done = ret, .may_be_missing = file->may_be_missing};
+    const char *path = file->path;
     char directory[PATH_MAX] = "";
     struct stat status;
 
@@ -150,6 +160,11 @@ bool protection_check_path(const char *path, const struct passwd *user, char ret
     return true;
 }
 
+bool protection_check_path(const char *path, const struct passwd *user, char ret[static PATH_MAX])
+{
+    return protection_check_file(&(struct executed_file){.path = path}, user, ret);
+}
+
 struct verdict {
     const struct passwd *user;
     char *exposed; /* PATH_MAX bytes */
@@ -159,7 +174,7 @@ static bool is_protected(void *arg, const struct executed_file *file)
 {
     const struct verdict *verdict = arg;
 
-    return protection_check_path(file->path, verdict->user, verdict->exposed);
+    return protection_check_file(file, verdict->user, verdict->exposed);
 }
 
 bool protection_check_command(const char *const *arguments, const struct passwd *user,

@@ -5,7 +5,6 @@
 #include "script/script.h"
 #include "text/textfile.h"
 
-#include <ctype.h>
 #include <fnmatch.h>
 #include <limits.h>
 #include <stdio.h>
@@ -16,15 +15,16 @@
 
 #define DEPTH_MAX      16  /* nesting of wrappers and interpreters */
 #define FIRST_LINE_MAX 256 /* the kernel's limit */
-#define WORDS_MAX      32  /* words examined per command */
 #define BLANKS         " \t"
 #define SEPARATORS     ";&|()\n" /* between shell commands */
 
 /* Patterns for matches(). */
 #define ASSIGNMENT   "+([A-Za-z0-9_])=*"
-#define NUMBER       "@(+([0-9.])?([smhd])|inf?(inity))"
-#define PLAIN_OPTION "-+([euwx])"         /* of an interpreter; takes no value */
-#define EXEC_ZERO    "exec \"$0\" \"$@\"" /* how KEEPALIVED_NOTIFY is run */
+#define KEYWORD      "@(exec|!|{|if|then|elif|else|while|until|do)" /* precedes a command */
+#define NUMBER       "+([0-9.])?([smhd])"
+#define PLAIN_OPTION "-+([euwx])" /* of an interpreter; takes no value */
+#define TEXT_OPTION  "@(-*([0iv])S|--split-string|-c|--command)" /* of a wrapper */
+#define EXEC_ZERO    "exec \"$0\" \"$@\""                        /* how KEEPALIVED_NOTIFY is run */
 
 enum role {
     ROLE_WRAPPER,     /* runs the command in its arguments */
@@ -36,16 +36,19 @@ enum role {
 static const struct runner {
     const char *name;
     enum role role;
-    const char *code_option; /* matches the option that supplies inline code */
+    const char *code_option;  /* matches the option that supplies inline code */
+    const char *value_option; /* matches options whose value may look like a program or script */
 } runners[] = {
-    {"@(env|timeout|nice|nohup|setsid)", ROLE_WRAPPER, nullptr},
-    {"flock", ROLE_LOCKER, nullptr},
-    {"?(a|ba|da|k|z)sh", ROLE_SHELL, "-*([a-zA-Z])c*([a-zA-Z])"},
-    {"python*([0-9.])", ROLE_INTERPRETER, "-*([bBdEiIOPqsSuvx])[cm]*"},
-    {"perl*([0-9.])", ROLE_INTERPRETER, "-*([0-9aclnpsStTwWX])[eE]*"},
-    {"ruby*([0-9.])", ROLE_INTERPRETER, "-*([0-9acdlnpsvwW])e*"},
-    {"php*([0-9.])", ROLE_INTERPRETER, "-*([nq])r*"},
-    {"node*([0-9.])", ROLE_INTERPRETER, "@(-+([ep])|--eval*|--print*)"},
+    {"env", ROLE_WRAPPER, nullptr, "@(-*([0iv])[aCu]|--[acu]*([a-z0]))"},
+    {"timeout", ROLE_WRAPPER, nullptr, "@(-*([fpv])s|--s*([a-z]))"},
+    {"@(nice|nohup|setsid)", ROLE_WRAPPER, nullptr, nullptr},
+    {"flock", ROLE_LOCKER, nullptr, nullptr},
+    {"?(a|ba|da|k|z)sh", ROLE_SHELL, "-*([a-zA-Z])c*([a-zA-Z])", "--@(rcfile|init-file)"},
+    {"python*([0-9.])", ROLE_INTERPRETER, "-*([bBdEiIOPqsSuvx])[cm]*", nullptr},
+    {"perl*([0-9.])", ROLE_INTERPRETER, "-*([0-9aclnpsStTwWX])[eE]*", nullptr},
+    {"ruby*([0-9.])", ROLE_INTERPRETER, "-*([0-9acdlnpsvwW])e*", "-r"},
+    {"php*([0-9.])", ROLE_INTERPRETER, "-*([nq])r*", "@(-c|--php-ini)"},
+    {"node*([0-9.])", ROLE_INTERPRETER, "@(-+([ep])|--eval*|--print*)", "@(-r|--require|--import)"},
 };
 
 struct search {
@@ -74,6 +77,11 @@ static const struct runner *find_runner(const char *program)
     return nullptr;
 }
 
+static bool takes_value(const struct runner *runner, const char *option)
+{
+    return runner->value_option != nullptr && matches(runner->value_option, option);
+}
+
 static bool visit_program(struct search search, const char *path)
 {
     const struct executed_file file = {
@@ -87,6 +95,15 @@ static bool visit_script(struct search search, const char *path)
     const struct executed_file file = {.path = path, .script = search.script, .is_only_read = true};
 
     return search.visit(search.arg, &file);
+}
+
+/* Visits a path in inline code that is no program now, but might be when the command runs. */
+static bool visit_absent(struct search search, const char *path)
+{
+    const struct executed_file file = {
+        .path = path, .script = search.script, .may_be_missing = true};
+
+    return search.is_certain_only ? visit_program(search, path) : search.visit(search.arg, &file);
 }
 
 static bool is_file(const char *path)
@@ -112,17 +129,17 @@ static bool find_program(const char *name, char ret[static PATH_MAX])
     return false;
 }
 
-/* Returns true for a path that does not exist yet, but might when the command runs. A word with a
- * blank is treated as text. */
-static bool is_missing(const char *word)
+/* Returns true for an absolute path, whether or not it exists. A word with a blank is treated as
+ * text. */
+static bool is_path(const char *word)
 {
-    return word[0] == '/' && strpbrk(word, BLANKS) == nullptr && access(word, F_OK) < 0;
+    return word[0] == '/' && strpbrk(word, BLANKS) == nullptr;
 }
 
 static bool check_first_line(struct search search, const char *program)
 {
     char line[FIRST_LINE_MAX + 1] = "";
-    const char *words[WORDS_MAX + 1] = {nullptr};
+    const char *words[FIRST_LINE_MAX / 2] = {};
     char *rest = line + 2;
 
     if (textfile_read(program, 0, line, sizeof(line)) < 0)
@@ -130,7 +147,7 @@ static bool check_first_line(struct search search, const char *program)
     if (strncmp(line, "#!", 2) != 0)
         return true;
     line[strcspn(line, "\n")] = '\0';
-    for (size_t i = 0; i < WORDS_MAX; i++)
+    for (size_t i = 0; i < ARRAY_SIZE(words) - 1; i++)
         words[i] = strtok_r(i == 0 ? line + 2 : nullptr, BLANKS, &rest);
     search.script = program;
     return words[0] == nullptr || words[0][0] != '/' || check_command(search, words[0], words + 1);
@@ -154,6 +171,8 @@ static const char *parse_word(const char *text, char *ret)
             quote = *text;
         else if (*text == '\\' && quote != '\'' && text[1] != '\0')
             *ret++ = *++text;
+        else if (quote == '\0' && *text == '>' && (text[1] == '&' || text[1] == '|'))
+            *ret++ = *text++; /* a redirection, which does not end the command */
         else
             *ret++ = *text;
     }
@@ -162,10 +181,10 @@ static const char *parse_word(const char *text, char *ret)
 }
 
 /* Splits the next shell command into `ret`, stopping at the first word that only the shell can
- * expand. "$@" is replaced by `parameters`. `buffer` must be as large as `text`. Returns the text
- * after the command. */
+ * expand. "$@" is replaced by `parameters`. `buffer` must be as large as `text`, and `ret`
+ * needs room for all words and parameters. Returns the text after the command. */
 static const char *parse_command(const char *text, const char *const *parameters, char *buffer,
-                                 const char *ret[static WORDS_MAX + 1])
+                                 const char **ret)
 {
     size_t count = 0;
     bool is_known = true;
@@ -173,12 +192,12 @@ static const char *parse_command(const char *text, const char *const *parameters
     for (text += strspn(text, BLANKS); strcspn(text, SEPARATORS) > 0;
          text += strspn(text, BLANKS)) {
         text = parse_word(text, buffer);
-        if (count == 0 && matches("@(exec|!|if|then|else|{|" ASSIGNMENT ")", buffer))
+        if (count == 0 && matches("@(" KEYWORD "|" ASSIGNMENT ")", buffer))
             continue;
         if (is_known && strcmp(buffer, "$@") == 0)
-            while (*parameters != nullptr && count < WORDS_MAX)
+            while (*parameters != nullptr)
                 ret[count++] = *parameters++;
-        is_known = is_known && count < WORDS_MAX && strpbrk(buffer, "$`*?[<>") == nullptr;
+        is_known = is_known && strpbrk(buffer, "$`*?[<>") == nullptr;
         if (is_known) {
             ret[count++] = buffer;
             buffer += strlen(buffer) + 1;
@@ -195,27 +214,37 @@ static bool has_alternative(const char *text)
            (matches("*||*", text) && !matches("*|| exit [1-9]", text));
 }
 
+static size_t count_words(const char *const *words)
+{
+    size_t count = 0;
+
+    while (words[count] != nullptr)
+        count++;
+    return count;
+}
+
 /* Checks each command of an inline shell script. Only the first is certain to run. */
 static bool check_inline(struct search search, const char *text, const char *const *parameters)
 {
     if (search.is_certain_only && has_alternative(text))
         return true;
     char *buffer = malloc(strlen(text) + 1);
-    bool is_accepted = buffer != nullptr;
+    const char **words = calloc(strlen(text) + count_words(parameters) + 1, sizeof(*words));
+    bool is_accepted = buffer != nullptr && words != nullptr;
 
     search.has_other_path |= matches("*PATH=*", text);
     while (is_accepted && *text != '\0') {
-        const char *words[WORDS_MAX + 1];
         char program[PATH_MAX];
 
         text = parse_command(text, parameters, buffer, words);
         if (words[0] != nullptr && find_program(words[0], program))
             is_accepted = check_command(search, program, words + 1);
-        else if (words[0] != nullptr && words[0][0] == '/' && search.is_certain_only)
-            is_accepted = visit_program(search, words[0]);
+        else if (words[0] != nullptr && words[0][0] == '/')
+            is_accepted = visit_absent(search, words[0]);
         if (search.is_certain_only)
             break;
     }
+    free(words);
     free(buffer);
     return is_accepted;
 }
@@ -223,19 +252,27 @@ static bool check_inline(struct search search, const char *text, const char *con
 /* Returns true for a wrapper's options, numbers and NAME=VALUE. */
 static bool is_wrapper_setting(const char *word)
 {
-    return word[0] == '-' || isdigit((unsigned char)word[0]) != 0 || matches(ASSIGNMENT, word);
+    return matches("@([-+0-9]*|.[0-9]*|inf?(inity)|+([!/ \t])=*)", word);
+}
+
+/* Returns true for a whole command in one word, as after env -S or flock -c. */
+static bool is_command_text(const char *word, const char *before)
+{
+    return strpbrk(word, BLANKS) != nullptr &&
+           (!is_wrapper_setting(word) || matches(TEXT_OPTION, before));
 }
 
 /* Returns true if a wrapper cannot find the program either, after find_program() has failed. */
 static bool is_certainly_absent(struct search search, const char *word)
 {
-    return word[0] == '/' ||
-           (!search.has_other_path && strchr(word, '/') == nullptr && !matches(NUMBER, word));
+    return word[0] == '/' || (!search.has_other_path && strchr(word, '/') == nullptr);
 }
 
 /* Checks the command that a wrapper runs, skipping its settings and the values of its options. */
-static bool check_wrapped(struct search search, bool has_lock_file, const char *const *arguments)
+static bool check_wrapped(struct search search, const struct runner *runner,
+                          const char *const *arguments)
 {
+    bool has_lock_file = runner->role == ROLE_LOCKER;
     char program[PATH_MAX];
 
     for (const char *before = ""; *arguments != nullptr; before = *arguments++) {
@@ -244,20 +281,22 @@ static bool check_wrapped(struct search search, bool has_lock_file, const char *
         if (search.is_certain_only && matches("[0-9]*", word) && !matches(NUMBER, word))
             break; /* this may be the program, such as 7z */
         search.has_other_path |= matches("PATH=*", word);
-        if (is_wrapper_setting(word))
+        if (is_wrapper_setting(word) && !is_command_text(word, before))
             continue;
-        if (has_lock_file)
-            return check_wrapped(search, false, arguments + 1);
+        if (search.is_certain_only && takes_value(runner, before))
+            break;
+        if (has_lock_file || takes_value(runner, before)) {
+            has_lock_file = false;
+            continue;
+        }
         if (find_program(word, program))
             return check_command(search, program, arguments + 1);
         if (search.is_certain_only && before[0] != '-')
             return !is_certainly_absent(search, word) || visit_program(search, word);
-        if (!search.is_certain_only && is_missing(word))
+        if (!search.is_certain_only && is_path(word))
             return visit_program(search, word);
-        if (strpbrk(word, BLANKS) != nullptr) /* a whole command, as after env -S or flock -c */
-            return check_inline(search, word, (const char *const[]){nullptr});
-        if (search.is_certain_only || before[0] != '-')
-            break;
+        return !is_command_text(word, before) ||
+               check_inline(search, word, (const char *const[]){nullptr});
     }
     return true;
 }
@@ -281,11 +320,22 @@ static bool may_lack_suffix(const struct runner *runner, const char *script)
     return matches(runner->name, "node") && !matches("*js", script);
 }
 
+/* Returns true for a path that an interpreter may run. If an option or a relative script may have
+ * come before it, a directory is taken for an argument of that. */
+static bool is_script(const char *word, bool is_in_doubt)
+{
+    if (word[0] == '/' && is_file(word))
+        return true;
+    return is_path(word) && (!is_in_doubt || access(word, F_OK) < 0);
+}
+
 /* Checks an interpreter's script: the first word that is neither an option nor an option's
  * value. */
 static bool check_script(struct search search, const struct runner *runner,
                          const char *const *arguments)
 {
+    bool is_in_doubt = false;
+
     for (const char *before = ""; *arguments != nullptr; before = *arguments++) {
         const char *word = *arguments;
 
@@ -294,10 +344,15 @@ static bool check_script(struct search search, const struct runner *runner,
             return runner->role != ROLE_SHELL || check_shell_text(search, arguments + 1);
         if (search.is_certain_only && !matches(PLAIN_OPTION, word))
             return word[0] != '/' || may_lack_suffix(runner, word) || visit_script(search, word);
-        if (word[0] == '/' && (is_file(word) || is_missing(word)))
-            return visit_script(search, word);
+        if (is_script(word, is_in_doubt)) {
+            if (!visit_script(search, word))
+                return false;
+            if (!takes_value(runner, before))
+                break;
+        }
         if (!matches("[-+]*", word) && !matches("[-+]*", before))
             break;
+        is_in_doubt |= !matches(PLAIN_OPTION, word);
     }
     return true;
 }
@@ -311,9 +366,8 @@ static bool check_command(struct search search, const char *program, const char 
         return false;
     if (runner == nullptr)
         return true;
-    return runner->code_option != nullptr
-               ? check_script(search, runner, arguments)
-               : check_wrapped(search, runner->role == ROLE_LOCKER, arguments);
+    return runner->code_option != nullptr ? check_script(search, runner, arguments)
+                                          : check_wrapped(search, runner, arguments);
 }
 
 bool executed_visit_possible(const char *const *arguments, executed_visitor *visit, void *arg)
@@ -375,7 +429,7 @@ struct executed_script executed_guess_script(const char *const *arguments)
             continue;
         if (has_lock_file)
             has_lock_file = false;
-        else if (arguments[i - 1][0] != '-' || (word[0] == '/' && strpbrk(word, BLANKS) == nullptr))
+        else if (arguments[i - 1][0] != '-' || is_path(word))
             return executed_guess_script(arguments + i);
     }
     return name_script(arguments[0], arguments[0], strlen(arguments[0]));

@@ -135,6 +135,10 @@ static bool visit_protection(void *arg, const struct executed_file *file)
 {
     const struct inquiry *inquiry = arg;
 
+    if (file->may_be_missing &&
+        (is_invisible(file->path) ||
+         protection_check_file(file, &inquiry->user, inquiry->result->exposed)))
+        return true;
     return record(inquiry->result, file, judge_protection(inquiry, file->path));
 }
 

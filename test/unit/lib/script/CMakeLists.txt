@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: MIT
-vg_units(ping.c)
+vg_units(executed.c ping.c)

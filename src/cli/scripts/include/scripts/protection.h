@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include "script/executed.h"
+
 #include <limits.h>
 #include <pwd.h>
 
@@ -15,7 +17,12 @@
  */
 bool protection_check_path(const char *path, const struct passwd *user, char ret[static PATH_MAX]);
 
-/* Applies protection_check_path() to each file that the command may execute (script/executed.h). On
- * failure `ret` is the writable or missing path. `arguments` ends with nullptr. */
+/* Like protection_check_path(). A file that may be missing also passes if no untrusted user can
+ * create it. */
+bool protection_check_file(const struct executed_file *file, const struct passwd *user,
+                           char ret[static PATH_MAX]);
+
+/* Applies protection_check_file() to each file that the command may execute. On failure
+ * `ret` is the writable or missing path. `arguments` ends with nullptr. */
 bool protection_check_command(const char *const *arguments, const struct passwd *user,
                               char ret[static PATH_MAX]);

@@ -9,10 +9,11 @@
 #include "conf/model.h"
 
 struct executed_file {
-    const char *path;   /* absolute, unless it is a name that SCRIPT_PATH lacks */
-    const char *script; /* the script whose #! line leads to this file, or nullptr */
-    bool is_runner;     /* a known shell, interpreter or wrapper */
-    bool is_only_read;  /* an interpreter reads the file, which therefore need not be executable */
+    const char *path;    /* absolute, unless it is a name that SCRIPT_PATH lacks */
+    const char *script;  /* the script whose #! line leads to this file, or nullptr */
+    bool is_runner;      /* a known shell, interpreter or wrapper */
+    bool is_only_read;   /* an interpreter reads the file, which therefore need not be executable */
+    bool may_be_missing; /* named in inline shell code, which may work without it */
 };
 
 /* Returns false to end the search. The strings are valid only during the call. */

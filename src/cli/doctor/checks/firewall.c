@@ -100,15 +100,19 @@ static bool read_iptables(json_t *rules, const char *program)
 /* Returns whether a rule in `table` (nullptr: any table) has an opaque iptables statement. */
 static bool has_opaque_rule(const struct firewall *firewall, const char *table)
 {
-    for (size_t i = 0; i < json_array_size(firewall->rules); i++) {
-        const json_t *rule = json_object_get(json_array_get(firewall->rules, i), "rule");
-        const json_t *statements = json_object_get(rule, "expr");
+    const json_t *item;
+    size_t i;
+
+    json_array_foreach (firewall->rules, i, item) {
+        const json_t *rule = json_object_get(item, "rule");
+        const json_t *statement;
+        size_t j;
 
         if (!json_field_is(rule, "family", firewall->family->nft) ||
             (table != nullptr && !json_field_is(rule, "table", table)))
             continue;
-        for (size_t j = 0; j < json_array_size(statements); j++)
-            if (json_object_get(json_array_get(statements, j), "xt") != nullptr)
+        json_array_foreach (json_object_get(rule, "expr"), j, statement)
+            if (json_object_get(statement, "xt") != nullptr)
                 return true;
     }
     return false;
@@ -269,13 +273,15 @@ void doctor_firewall(const struct doctor *doctor, struct doctor_line *line)
         .doctor = doctor,
         .own = doctor->conf.nodes[doctor->self >= 0 ? doctor->self : 0].addresses[0],
         .rules = json_array()};
+    const json_t *item;
+    size_t i;
 
     if (firewall.own.family == 0) /* this node has no address yet */
         firewall.own = doctor->conf.addresses[0];
     firewall.family = firewall.own.family == AF_INET6 ? &ipv6 : &ipv4;
     read_firewall(&firewall);
-    for (size_t i = 0; i < json_array_size(firewall.rules); i++) {
-        const json_t *chain = json_object_get(json_array_get(firewall.rules, i), "chain");
+    json_array_foreach (firewall.rules, i, item) {
+        const json_t *chain = json_object_get(item, "chain");
 
         if (sees_heartbeats(&firewall, chain))
             check_chain(&firewall, chain, line);

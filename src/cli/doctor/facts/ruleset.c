@@ -143,9 +143,11 @@ static bool has_value(const struct walk *walk, const json_t *right, const struct
 {
     const json_t *elements = elements_of(walk, right, "set");
     const json_t *range = json_object_get(right, "range");
+    const json_t *element;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(elements); i++)
-        if (has_value(walk, json_array_get(elements, i), value))
+    json_array_foreach (elements, i, element)
+        if (has_value(walk, element, value))
             return true;
     if (json_object_get(right, "elem") != nullptr) /* an element with a timeout or a comment */
         return has_value(walk, json_object_get(json_object_get(right, "elem"), "val"), value);
@@ -185,6 +187,8 @@ static const json_t *look_up(const struct walk *walk, const json_t *vmap, enum m
 {
     const struct value value = value_of(walk->packet, json_object_get(vmap, "key"));
     const json_t *pairs = elements_of(walk, json_object_get(vmap, "data"), "map");
+    const json_t *pair;
+    size_t i;
 
     if (value.is_absent)
         return nullptr;
@@ -192,9 +196,9 @@ static const json_t *look_up(const struct walk *walk, const json_t *vmap, enum m
         *match = MATCH_MAYBE;
         return vmap;
     }
-    for (size_t i = 0; i < json_array_size(pairs); i++)
-        if (has_value(walk, json_array_get(json_array_get(pairs, i), 0), &value))
-            return json_array_get(json_array_get(pairs, i), 1);
+    json_array_foreach (pairs, i, pair)
+        if (has_value(walk, json_array_get(pair, 0), &value))
+            return json_array_get(pair, 1);
     return nullptr;
 }
 
@@ -239,9 +243,10 @@ static enum decision run_rule(struct walk *walk, const json_t *rule, unsigned de
     const json_t *statements = json_object_get(rule, "expr");
     enum decision decision = DECISION_NONE;
     enum match match = MATCH_YES;
+    const json_t *statement;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(statements) && decision == DECISION_NONE; i++) {
-        const json_t *statement = json_array_get(statements, i);
+    json_array_foreach (statements, i, statement) {
         const json_t *condition = json_object_get(statement, "match");
         const enum match one = condition != nullptr   ? match_of(walk, condition)
                                : is_opaque(statement) ? MATCH_MAYBE
@@ -253,6 +258,8 @@ static enum decision run_rule(struct walk *walk, const json_t *rule, unsigned de
         if (json_object_get(statement, "vmap") != nullptr)
             statement = look_up(walk, json_object_get(statement, "vmap"), &match);
         decision = run_statement(walk, rule, statement, depth);
+        if (decision != DECISION_NONE)
+            break;
     }
     return match == MATCH_YES || (decision != DECISION_DROP) == walk->is_optimistic ? decision
                                                                                     : DECISION_NONE;

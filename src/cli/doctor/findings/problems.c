@@ -55,9 +55,10 @@ static void say_problems(const struct doctor *doctor, const char *check, enum st
     const json_t *list =
         status == STATUS_CRITICAL ? doctor->problems.critical : doctor->problems.warnings;
     const bool is_lesser = line->result > results[status];
+    const json_t *problem;
+    size_t i;
 
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *problem = json_array_get(list, i);
+    json_array_foreach (list, i, problem) {
         const char *remedy = json_field_text_or(problem, "remedy_in_doctor",
                                                 json_field_text_or(problem, "remedy", ""));
 

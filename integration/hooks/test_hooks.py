@@ -364,11 +364,11 @@ def prepare_stand_ins(tmp_path, replies):
     (tmp_path / "vipgossip").chmod(0o755)
 
 
-def run_move_address(tmp_path, timeout_ms):
+def run_move_address(tmp_path, timeout_ms, path=os.defpath):
     return subprocess.run(
         [example("move-address"), "api", "token", "no-socket"], cwd=tmp_path, timeout=30,
         check=False, capture_output=True, text=True,
-        env={"PATH": f"{tmp_path}:{os.defpath}", "HOOK_TIMEOUT_MS": str(timeout_ms),
+        env={"PATH": f"{tmp_path}:{path}", "HOOK_TIMEOUT_MS": str(timeout_ms),
              "VIPGOSSIP_EVENT": "holding", "VIPGOSSIP_NODE": "n1", "VIPGOSSIP_VIP": "web",
              "VIPGOSSIP_ADDRESSES": "10.77.0.100"})
 
@@ -390,6 +390,15 @@ def test_the_example_changes_nothing_once_its_daemon_does_not_reply(tmp_path, re
     assert (done.returncode, done.stdout) == (
         75, "found=elsewhere vipgossipd does not reply, so 10.77.0.100 is left alone\n")
     assert (tmp_path / "owner").read_text() == owner
+
+
+def test_the_example_moves_the_address_if_vipgossip_is_under_another_prefix(tmp_path):
+    prepare_stand_ins(tmp_path, replies=0)
+    (tmp_path / "vipgossip").unlink()
+    for tool in ("awk", "cat", "cp", "echo", "grep", "mktemp", "rm", "sed", "sleep", "timeout"):
+        (tmp_path / tool).symlink_to(shutil.which(tool))
+    assert run_move_address(tmp_path, 30000, path=tmp_path).returncode == 76
+    assert json.loads((tmp_path / "owner").read_text()) == {"node": "n1"}
 
 
 class Cloud:

@@ -198,6 +198,12 @@ static struct slice take_word(struct slice *script)
     return word;
 }
 
+/* Recognizes an option, except for a signal's number as in "killall -0 nginx". */
+static bool may_take_value(struct slice word)
+{
+    return starts_with(word, "-") && (word.length == 1 || !consists_of(skip(word, 1), DIGITS));
+}
+
 /* A script's own messages often repeat the names in it, as in "pidof nginx || echo no nginx". */
 static void list_script(struct slice rest, enum arguments_scope scope, FILE *out)
 {
@@ -211,7 +217,7 @@ static void list_script(struct slice rest, enum arguments_scope scope, FILE *out
         const bool is_first = previous.text == nullptr || contains(gap, OPERATORS);
         const struct slice word = take_word(&rest);
         const bool is_name = consists_of(word, NAME_BYTES) && !starts_with(word, "-") &&
-                             (is_first || !starts_with(previous, "-"));
+                             (is_first || !may_take_value(previous));
 
         is_message = is_message && !is_first;
         if (!is_message && !is_name)

@@ -87,6 +87,7 @@ static void test_ordinary_results_stay_readable(void **)
     KEEPS(SCRIPT("pidof nginx >/dev/null || echo 'CRITICAL: nginx is null'"),
           "CRITICAL: nginx is null");
     KEEPS(SCRIPT("python3 /srv/check"), "sh: 1: python3: not found");
+    KEEPS(SCRIPT("killall -0 nginx || exit 1"), "nginx(7): Operation not permitted");
     KEEPS(nullptr, "no arguments");
 }
 

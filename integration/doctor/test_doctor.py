@@ -288,6 +288,36 @@ def test_address_of_unknown_origin_fails_before_and_while_the_daemon_runs(make_c
     assert_line(found["daemon"], "fail", "so no node claims it", "unused address")
 
 
+@pytest.mark.parametrize("device, lifetime", [
+    ("eth0", ""), ("eth0", "valid_lft 600 preferred_lft 600"), ("other", ""), ("lo", "")])
+def test_no_deletion_is_advised_that_would_take_another_address_along(make_cluster, device,
+                                                                      lifetime):
+    cluster = make_cluster(1)
+    node, ns = cluster["n1"], cluster.net.hosts["n1"].ns
+    node.write_config(config.merge(cluster.config, {"vip": {"web": {
+        "address": ["10.9.0.100/24"], "interface": "eth0"}}}))
+    ns.ip("link add other up type veth", "addr add 10.8.0.1/24 dev other",
+          f"addr add 10.9.0.100/24 dev {device} {lifetime}")
+    assert_line(doctor(node)["address"], "fail", f"ip addr del 10.9.0.100/24 dev {device}")
+    ns.ip(f"addr add 10.9.0.7/24 dev {device}")
+    line = doctor(node)["address"]
+    assert_line(line, "fail", "10.9.0.100")
+    assert "ip addr del" not in line["remedy"], line
+
+
+def test_the_commands_for_a_bridge_port_move_a_secondary_address_too(make_cluster):
+    cluster = make_cluster(1)
+    node, host = cluster["n1"], cluster.net.hosts["n1"]
+    node.write_config(config.merge(cluster.config, {"vip": {"web": {"interface": "eth0"}}}))
+    host.ns.sysctl(net__ipv4__conf__all__promote_secondaries=0,
+                   net__ipv4__conf__eth0__promote_secondaries=0)
+    host.ns.ip("addr add 10.77.0.77/16 dev eth0", "link add br0 type bridge",
+               "link set eth0 master br0")
+    host.ns.run("sh", "-ec", doctor(node)["interface"]["remedy"].split("'")[1])
+    [bridge] = host.ns.json("-4", "address", "show", "br0")
+    assert [one["local"] for one in bridge["addr_info"]] == [host.v4, "10.77.0.77"]
+
+
 @pytest.mark.skipif(not shutil.which("keepalived"), reason="keepalived is not installed")
 def test_keepalived_is_named_on_its_host_and_on_the_others(make_cluster):
     cluster = make_cluster(2)

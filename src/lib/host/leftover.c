@@ -4,6 +4,8 @@
 #include <linux/if_addr.h>
 #include <sys/socket.h>
 
+#define MAIN_ADDRESS "it is the interface's main address"
+
 /* Returns the interface on which the keeper would put `address`, or 0. */
 static unsigned find_own_link(const struct conf *conf, const struct host *host,
                               const struct conf_vip *vip, const struct conf_address *address)
@@ -73,12 +75,13 @@ static bool carries_heartbeats(const struct conf *conf, const struct host *host,
     return false;
 }
 
+/* Unless `conf` is nullptr, its leftovers do not count, because they are deleted first. */
 static bool takes_others_along(const struct conf *conf, const struct host *host,
                                const struct kernel_address *found)
 {
     for (size_t i = 0; i < host->address_count; i++)
         if (kernel_address_is_secondary_of(&host->addresses[i], found) &&
-            !leftover_matches(conf, host, &host->addresses[i]))
+            (conf == nullptr || !leftover_matches(conf, host, &host->addresses[i])))
             return true;
     return false;
 }
@@ -99,28 +102,55 @@ static bool looks_like_keepalived(const struct conf *conf, const struct conf_vip
     return false;
 }
 
-const char *leftover_why_needed(const struct conf *conf, const struct host *host,
-                                const struct kernel_address *found)
+/* Returns what the host would certainly lose with `found`. `conf` is for takes_others_along(). */
+static const char *find_loss(const struct conf *conf, const struct host *host,
+                             const struct kernel_address *found)
 {
-    const struct conf_vip *vip = find_vip(conf, host, found);
+    const unsigned uplink =
+        found->address.family == AF_INET ? host->default_ifindex_ipv4 : host->default_ifindex_ipv6;
 
-    if (vip == nullptr)
-        return nullptr;
-    if (!has_substitute(conf, host, found, nullptr))
-        return "the interface has no other address of that family";
     if (takes_others_along(conf, host, found))
         return "it is the primary address of its network, and other addresses would go with it";
     if (found->is_route_source)
         return "a route has it as its source address, and would go with it";
+    return found->ifindex == uplink && host_is_main_address(host, found) ? MAIN_ADDRESS : nullptr;
+}
+
+const char *leftover_why_needed(const struct conf *conf, const struct host *host,
+                                const struct kernel_address *found)
+{
+    const struct kernel_link *link = host_find_link(host, found->ifindex);
+    const struct conf_vip *vip =
+        conf_find_vip(conf, &found->address, link != nullptr ? link->name : "");
+    const char *loss = find_loss(conf, host, found);
+
+    if (vip == nullptr)
+        return loss;
+    if (!has_substitute(conf, host, found, nullptr))
+        return "the interface has no other address of that family";
+    if (loss != nullptr)
+        return loss;
     if (carries_heartbeats(conf, host, found))
         return "heartbeats need the route to its network";
     if (vip->interface[0] == '\0' &&
         provides_route(conf, host, found, &conf->addresses[vip->address_first]))
         return "the VIP would have no interface without the route to its network";
     if (host_is_main_address(host, found))
-        return "it is the interface's main address";
+        return MAIN_ADDRESS;
     if (provides_route(conf, host, found, &found->address) &&
         !looks_like_keepalived(conf, vip, found))
         return "it is the only address in its network, and keepalived would add it differently";
     return nullptr;
+}
+
+const char *leftover_why_needed_alone(const struct conf *conf, const struct host *host,
+                                      const struct kernel_address *found)
+{
+    const struct kernel_link *link = host_find_link(host, found->ifindex);
+    const char *loss = find_loss(nullptr, host, found);
+
+    /* An interface without neighbours, such as kube-ipvs0, needs no address of its own. */
+    if (loss != nullptr || conf == nullptr || (link != nullptr && link->isolated))
+        return loss;
+    return leftover_why_needed(conf, host, found);
 }

@@ -7,6 +7,7 @@
 #include "facts/files.h"
 #include "facts/host.h"
 #include "findings/remedy.h"
+#include "host/leftover.h"
 #include "launch/launch.h"
 #include "shared/file_mode.h"
 
@@ -221,7 +222,8 @@ static void say_no_address(const struct doctor *doctor, struct doctor_line *line
         return;
     }
     EACH_HOST_ADDRESS (own, doctor) {
-        if (doctor_is_own_address(doctor, own)) {
+        if (doctor_find_vip(doctor, &own->address) != nullptr &&
+            leftover_why_needed_alone(&doctor->conf, &doctor->host, own) != nullptr) {
             doctor_say(line, DOCTOR_FAIL, "this host's only address in the network is a VIP");
             doctor_remedy(line, "Give the VIP an unused address");
             return;

@@ -10,6 +10,7 @@
 #include "facts/processes.h"
 #include "facts/systemd.h"
 #include "findings/remedy.h"
+#include "host/leftover.h"
 #include "import/daemons.h"
 
 #include <stdio.h>
@@ -81,8 +82,7 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
     char origin[DOCTOR_PATH_MAX];
     long pid;
     const char *daemon = doctor_find_other_daemon(doctor, &pid);
-    /* Deleting the source address of a route deletes that route too. */
-    const bool is_own = doctor_is_own_address(doctor, address) || address->is_route_source;
+    const char *need = leftover_why_needed_alone(&doctor->conf, &doctor->host, address);
 
     if (daemon != nullptr && doctor_can_migrate(doctor, daemon) &&
         doctor_has_keepalived_setup(doctor)) {
@@ -95,14 +95,18 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
         doctor_say(line, DOCTOR_FAIL,
                    "%s is on %s, so this host answers ARP for it even as a standby", text,
                    interface);
-        doctor_remedy(line,
-                      "Run 'sysctl -w net.ipv4.conf.all.arp_ignore=1 "
-                      "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP), or '%s' if "
-                      "the address is not needed there",
-                      deletion.text);
-    } else if (is_own && daemon == nullptr) {
+        doctor_remedy(
+            line,
+            "Run 'sysctl -w net.ipv4.conf.all.arp_ignore=1 "
+            "net.ipv4.conf.all.arp_announce=2' (kube-proxy: strictARP)%s",
+            need != nullptr
+                ? ""
+                : advice_format(", or '%s' if the address is not needed there", deletion.text)
+                      .text);
+    } else if (need != nullptr && daemon == nullptr) {
         doctor_say(line, DOCTOR_FAIL,
-                   "%s is a VIP, but appears to be this host's own address on %s", text, interface);
+                   "%s is a VIP, but appears to be this host's own address on %s: %s", text,
+                   interface, need);
         doctor_remedy(line,
                       "Give the VIP an unused address in %s on every node, then %s; remove the "
                       "address only if the host does not need it",
@@ -139,8 +143,11 @@ static void say_own(const struct doctor *doctor, const struct kernel_address *ad
     } else if (address->valid_s == UINT32_MAX) {
         doctor_say(line, DOCTOR_WARN, "%s was left on %s by a vipgossipd that was killed", text,
                    interface);
-        doctor_remedy(line, "To remove it, %s, or run '%s'", doctor_advise_start(doctor).text,
-                      advice_delete_address(&address->address, interface).text);
+        if (leftover_why_needed_alone(nullptr, &doctor->host, address) != nullptr)
+            doctor_remedy(line, "To remove it, %s", doctor_advise_start(doctor).text);
+        else
+            doctor_remedy(line, "To remove it, %s, or run '%s'", doctor_advise_start(doctor).text,
+                          advice_delete_address(&address->address, interface).text);
     } else {
         doctor_say(line, DOCTOR_OK, "%s was left on %s by an earlier run, and expires in %u s",
                    text, interface, (unsigned)address->valid_s);

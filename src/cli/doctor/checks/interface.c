@@ -60,29 +60,40 @@ static struct advice_text format_route_command(const struct kernel_link *link, c
                          CONF_ADDRESS_STRING(&gateway), to);
 }
 
-/* Returns whether the address must move to the bridge. Of the IPv6 addresses, only the node's own
- * must; the bridge autoconfigures the others. */
-static bool belongs_on_bridge(const struct doctor *doctor, const struct conf_address *address)
+/* Returns whether the address must move from the port to its bridge. Of the IPv6 addresses, only
+ * the node's own must; the bridge autoconfigures the others. */
+static bool must_move(const struct doctor *doctor, const struct kernel_link *port,
+                      const struct kernel_address *own)
 {
-    if (address->family == AF_INET)
-        return doctor_find_vip(doctor, address) == nullptr;
-    return doctor->self >= 0 && conf_node_has_address(&doctor->conf.nodes[doctor->self], address);
+    if (own->ifindex != port->ifindex)
+        return false;
+    if (own->address.family == AF_INET)
+        return doctor_find_vip(doctor, &own->address) == nullptr;
+    return doctor->self >= 0 &&
+           conf_node_has_address(&doctor->conf.nodes[doctor->self], &own->address);
 }
 
-/* Writes the commands that move the host's addresses from the port to its bridge, or "". */
-static void write_move_commands(const struct doctor *doctor, const struct kernel_link *link,
-                                const struct kernel_link *master, char *commands, size_t size)
-{
-    commands[0] = '\0';
-    EACH_HOST_ADDRESS (address, doctor) {
-        const char *text = CONF_NETWORK_STRING(&address->address);
+#define MOVES_BYTES 4096
 
-        if (address->ifindex != link->ifindex || !belongs_on_bridge(doctor, &address->address))
-            continue;
-        (void)buffer_append_whole(commands, size,
-                                  " && ip address del %s dev %s && ip address add %s dev %s", text,
-                                  link->name, text, master->name);
-    }
+/* Writes the commands that move the host's addresses from the port to its bridge, or "". They
+ * delete backwards, because a primary address would take its secondary ones along. */
+static void write_move_commands(const struct doctor *doctor, const struct kernel_link *link,
+                                const struct kernel_link *master, char ret[static MOVES_BYTES])
+{
+    const struct kernel_address *all = doctor->host.addresses;
+    bool fits = true;
+
+    ret[0] = '\0';
+    for (size_t i = doctor->host.address_count; i-- > 0;)
+        if (must_move(doctor, link, &all[i]))
+            fits &= buffer_append_whole(ret, MOVES_BYTES, " && ip address del %s dev %s",
+                                        CONF_NETWORK_STRING(&all[i].address), link->name);
+    EACH_HOST_ADDRESS (own, doctor)
+        if (must_move(doctor, link, own))
+            fits &= buffer_append_whole(ret, MOVES_BYTES, " && ip address add %s dev %s",
+                                        CONF_NETWORK_STRING(&own->address), master->name);
+    if (!fits) /* a part of the commands would lose addresses */
+        ret[0] = '\0';
 }
 
 /* Reports an interface that is a port of a bridge or bond. The remedy has up to two steps: move the
@@ -90,13 +101,13 @@ static void write_move_commands(const struct doctor *doctor, const struct kernel
 static void say_port(const struct doctor *doctor, const struct kernel_link *link,
                      const struct kernel_link *master, struct doctor_line *line)
 {
-    char moves[320];
+    char moves[MOVES_BYTES];
     char setting[2 * sizeof(struct advice_text) + 16] = "";
     bool is_named = false;
 
     doctor_say(line, DOCTOR_FAIL, "%s is a port of %s, so addresses on it are unreachable",
                link->name, master->name);
-    write_move_commands(doctor, link, master, moves, sizeof(moves));
+    write_move_commands(doctor, link, master, moves);
     EACH_CONF_VIP (vip, doctor)
         is_named = is_named || strcmp(vip->interface, link->name) == 0;
     if (is_named || moves[0] == '\0')

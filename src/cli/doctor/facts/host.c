@@ -58,25 +58,6 @@ const char *doctor_find_mac(const struct doctor *doctor, const uint8_t *mac)
     return nullptr;
 }
 
-/* Heuristic: an address that a program added is either listed after the host's primary address, or
- * is a /32 or /128. */
-bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address)
-{
-    const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
-    const bool is_ipv4 = address->address.family == AF_INET;
-
-    if (doctor_find_vip(doctor, &address->address) == nullptr ||
-        (link != nullptr && link->isolated))
-        return false;
-    EACH_HOST_ADDRESS (other, doctor)
-        if (other->ifindex == address->ifindex &&
-            other->address.family == address->address.family && other->scope == RT_SCOPE_UNIVERSE &&
-            doctor_find_vip(doctor, &other->address) == nullptr &&
-            (address->address.prefix == (is_ipv4 ? 32 : 128) || (is_ipv4 && other < address)))
-            return false;
-    return true;
-}
-
 bool doctor_has_family(const struct doctor *doctor, uint8_t family)
 {
     EACH_CONF_VIP (vip, doctor)

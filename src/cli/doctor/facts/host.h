@@ -18,8 +18,6 @@ bool doctor_has_family(const struct doctor *doctor, uint8_t family);
 bool doctor_has_own_ipv4(const struct doctor *doctor, const char *interface);
 /* Returns the interface of this host that has the MAC address, or nullptr. */
 const char *doctor_find_mac(const struct doctor *doctor, const uint8_t *mac);
-/* Returns whether this VIP address may be the host's own, in which case it must not be removed. */
-bool doctor_is_own_address(const struct doctor *doctor, const struct kernel_address *address);
 /* Returns the VIP that has the address, or nullptr. */
 const struct conf_vip *doctor_find_vip(const struct doctor *doctor,
                                        const struct conf_address *address);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: MIT
 #include "base/strays.h"
 
+#include "host/leftover.h"
 #include "status/advice.h"
 #include "text/buffer.h"
 
 #include <string.h>
-#include <sys/socket.h>
 
 static bool is_address_of(const struct snapshot_vip *vip, const struct conf_address *address)
 {
@@ -17,23 +17,6 @@ static bool is_address_of(const struct snapshot_vip *vip, const struct conf_addr
             strncmp(vip->addresses.items[i], text, length) == 0)
             return true;
     return false;
-}
-
-static bool has_secondary(const struct host *host, const struct kernel_address *primary)
-{
-    for (size_t i = 0; i < host->address_count; i++)
-        if (kernel_address_is_secondary_of(&host->addresses[i], primary))
-            return true;
-    return false;
-}
-
-static bool is_needed(const struct host *host, const struct kernel_address *found)
-{
-    const unsigned uplink =
-        found->address.family == AF_INET ? host->default_ifindex_ipv4 : host->default_ifindex_ipv6;
-
-    return has_secondary(host, found) || found->is_route_source ||
-           (found->ifindex == uplink && host_is_main_address(host, found));
 }
 
 /* A copy on an interface without neighbours, such as kube-ipvs0, is not keepalived's. */
@@ -53,7 +36,8 @@ void strays_list_deletions(const struct host *host, const struct snapshot_vip *v
         const struct kernel_address *found = &host->addresses[i];
         const struct kernel_link *link = host_find_link(host, found->ifindex);
 
-        if (is_stray(vip, found, link) && !is_needed(host, found))
+        if (is_stray(vip, found, link) &&
+            leftover_why_needed_alone(nullptr, host, found) == nullptr)
             (void)buffer_append_whole(text, size, "%s%s", buffer_separator(text, "; "),
                                       advice_delete_address(&found->address, link->name).text);
     }

@@ -7,7 +7,7 @@
 #include "status/snapshot.h"
 
 /* Writes the commands that delete the VIP's copies from `host`, or "" if there are none. Omits a
- * copy that expires, and one that would take other addresses or a route along. */
+ * copy that expires, and one that the host needs (host/leftover.h). */
 void strays_list_deletions(const struct host *host, const struct snapshot_vip *vip, char *text,
                            size_t size);
 

@@ -140,6 +140,7 @@ static void test_address_is_ours_by_its_mark_and_else_somebody_is_named(void **s
 
     lay(patient, "/proc/sys/kernel/osrelease", "6.1.0-13-amd64\n");
     expect(patient, doctor_address, DOCTOR_OK, "no VIP is on", "");
+    patient->addresses[0].address.prefix = 24;
     *vip = (struct kernel_address){
         .address = ipv4("10.0.0.100"), .ifindex = 2, .mark = KERNEL_MARK, .valid_s = 2};
     patient->doctor.host.address_count = 2;
@@ -164,6 +165,7 @@ static void test_address_is_ours_by_its_mark_and_else_somebody_is_named(void **s
     expect(patient, doctor_address, DOCTOR_FAIL, "this host's own address", "an unused address");
     *vip = patient->addresses[0];
     patient->addresses[0].address = ipv4("10.0.0.1");
+    patient->addresses[0].address.prefix = 24;
     lay(patient, "/etc/network/interfaces", "iface eth0:1\n  address 10.0.0.100/24\n");
     expect(patient, doctor_address, DOCTOR_FAIL, "/etc/network/interfaces",
            "otherwise remove it from");

@@ -139,6 +139,35 @@ static void a_primary_address_goes_only_if_its_secondary_ones_are_leftovers_too(
     assert_deletable(secondary);
 }
 
+static void a_copy_that_goes_alone_takes_nothing_along_whatever_its_kind(void **)
+{
+    name_vip("203.0.113.1", "eth0");
+    name_vip("203.0.113.2", "eth0");
+    conf.addresses[0].prefix = conf.addresses[1].prefix = 29;
+    (void)add(ETH0, "10.0.0.1", 24);
+    struct kernel_address *primary = add(ETH0, "203.0.113.1", 29);
+    struct kernel_address *secondary = add(ETH0, "203.0.113.2", 29);
+
+    secondary->flags = IFA_F_SECONDARY;
+    assert_null(leftover_why_needed_alone(&conf, &host, secondary));
+    assert_non_null(leftover_why_needed_alone(&conf, &host, primary));
+    assert_non_null(leftover_why_needed_alone(nullptr, &host, primary));
+    primary->valid_s = 3600;
+    assert_non_null(leftover_why_needed_alone(&conf, &host, primary));
+}
+
+static void a_leased_address_may_be_needed_although_it_is_no_leftover(void **)
+{
+    name_vip("10.0.0.10", "eth0");
+    struct kernel_address *found = add(ETH1, "10.0.0.10", 24);
+
+    found->valid_s = 3600;
+    assert_non_null(leftover_why_needed_alone(&conf, &host, found));
+    assert_null(leftover_why_needed_alone(nullptr, &host, found));
+    host.default_ifindex_ipv4 = ETH1;
+    assert_non_null(leftover_why_needed_alone(nullptr, &host, found));
+}
+
 static void the_only_route_to_a_peer_or_to_the_vip_stays(void **)
 {
     name_vip("10.0.0.10", "");
@@ -212,6 +241,9 @@ int main(void)
                                set_up),
         cmocka_unit_test_setup(a_primary_address_goes_only_if_its_secondary_ones_are_leftovers_too,
                                set_up),
+        cmocka_unit_test_setup(a_copy_that_goes_alone_takes_nothing_along_whatever_its_kind,
+                               set_up),
+        cmocka_unit_test_setup(a_leased_address_may_be_needed_although_it_is_no_leftover, set_up),
         cmocka_unit_test_setup(the_only_route_to_a_peer_or_to_the_vip_stays, set_up),
         cmocka_unit_test_setup(the_address_in_the_network_of_the_gateway_stays_even_if_it_is_newer,
                                set_up),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* leftover: recognizes the addresses that a killed keepalived leaves behind. Does no I/O. */
+/* leftover: recognizes the addresses that a killed keepalived leaves behind, and decides whether a
+ * copy of a VIP may be deleted, by the daemon or on the advice of status or doctor. Does no I/O. */
 #pragma once
 
 #include "conf/conf.h"
@@ -14,3 +15,8 @@ bool leftover_matches(const struct conf *conf, const struct host *host,
  * that all leftovers are deleted together, each secondary address before its primary one. */
 const char *leftover_why_needed(const struct conf *conf, const struct host *host,
                                 const struct kernel_address *found);
+
+/* The same for any copy of a VIP that an operator would delete by itself. If `conf` is nullptr, the
+ * only reasons are that other addresses, a route or the way to the gateway would be lost. */
+const char *leftover_why_needed_alone(const struct conf *conf, const struct host *host,
+                                      const struct kernel_address *found);

@@ -179,6 +179,26 @@ void doctor_address(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_OK, "no VIP is on this host now");
 }
 
+/* Reports a keepalived that does not run, but whose file at `path` contains the VIP. */
+static void say_stopped_keepalived(const struct doctor *doctor, const char *path,
+                                   const struct conf_address *address, struct doctor_line *line)
+{
+    const enum doctor_install package = doctor_find_install(doctor, UNIT_KEEPALIVED);
+
+    if (!doctor_has_systemd(doctor) || package == INSTALL_ENABLED ||
+        doctor_find_install(doctor, UNIT_KEEPALIVED_SNAP) == INSTALL_ENABLED) {
+        doctor_say(line, DOCTOR_WARN, "keepalived is not running, but %s still contains the VIP %s",
+                   path, CONF_ADDRESS_STRING(address));
+        doctor_remedy(line, "To keep it from starting at boot, %s",
+                      doctor_advise_disable(doctor, "keepalived").text);
+    } else if (package == INSTALL_UNKNOWN) {
+        doctor_say_no_systemd_reply(doctor, UNIT_KEEPALIVED, line);
+    } else {
+        doctor_say(line, DOCTOR_OK, "keepalived is stopped and disabled; %s remains for a rollback",
+                   path);
+    }
+}
+
 void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
 {
     char path[DOCTOR_PATH_MAX];
@@ -201,16 +221,8 @@ void doctor_other_daemons(const struct doctor *doctor, struct doctor_line *line)
                 "To migrate, %s on all nodes but one; start vipgossipd on every node; then "
                 "stop the last %s",
                 doctor_advise_disable(doctor, daemon).text, daemon);
-    } else if (mentions && doctor_has_systemd(doctor) &&
-               !doctor_starts_at_boot(doctor, UNIT_KEEPALIVED ".service") &&
-               !doctor_starts_at_boot(doctor, UNIT_KEEPALIVED_SNAP ".service")) {
-        doctor_say(line, DOCTOR_OK, "keepalived is stopped and disabled; %s remains for a rollback",
-                   path);
     } else if (mentions) {
-        doctor_say(line, DOCTOR_WARN, "keepalived is not running, but %s still contains the VIP %s",
-                   path, CONF_ADDRESS_STRING(address));
-        doctor_remedy(line, "To keep it from starting at boot, %s",
-                      doctor_advise_disable(doctor, "keepalived").text);
+        say_stopped_keepalived(doctor, path, address, line);
     } else if (daemon != nullptr && pid == 0) {
         doctor_say(line, DOCTOR_OK,
                    "keepalived or another VRRP daemon is running outside this container");

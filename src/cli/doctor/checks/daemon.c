@@ -21,8 +21,8 @@
 static bool is_left_to_keepalived(const struct doctor *doctor)
 {
     return !doctor->status->is_known && !doctor_is_locked_out(doctor) &&
-           !doctor_starts_at_boot(doctor, "vipgossipd.service") &&
-           doctor_has_keepalived_setup(doctor);
+           doctor_has_keepalived_setup(doctor) &&
+           doctor_find_install(doctor, UNIT_DAEMON) != INSTALL_ENABLED;
 }
 
 static void advise_either_daemon(const struct doctor *doctor, struct doctor_line *line)
@@ -44,26 +44,27 @@ static void advise_either_daemon(const struct doctor *doctor, struct doctor_line
 
 void doctor_service(const struct doctor *doctor, struct doctor_line *line)
 {
-    char unit[DOCTOR_FILE_MAX];
-
     if (!doctor_has_systemd(doctor)) {
         doctor_say(line, DOCTOR_SKIP,
                    "systemd is not running, so it is unknown whether " DAEMON " starts at boot");
         return;
     }
-    if (!doctor_read_unit(doctor, unit, sizeof(unit))) {
+    const enum doctor_install install = doctor_find_install(doctor, UNIT_DAEMON);
+
+    if (install == INSTALL_UNKNOWN) {
+        doctor_say_no_systemd_reply(doctor, UNIT_DAEMON, line);
+    } else if (install == INSTALL_MISSING) {
         doctor_say(line, DOCTOR_SKIP, "vipgossipd.service is not installed");
-        return;
-    }
-    if (doctor_starts_at_boot(doctor, "vipgossipd.service")) {
+    } else if (install == INSTALL_ENABLED) {
         doctor_say(line, DOCTOR_OK, "vipgossipd.service starts at boot");
-        return;
+    } else {
+        doctor_say(line, DOCTOR_WARN, "vipgossipd.service is installed, but not enabled");
+        if (is_left_to_keepalived(doctor))
+            advise_either_daemon(doctor, line);
+        else
+            doctor_remedy(line, "Run '%ssystemctl enable vipgossipd'",
+                          install == INSTALL_MASKED ? "systemctl unmask vipgossipd && " : "");
     }
-    doctor_say(line, DOCTOR_WARN, "vipgossipd.service is installed, but not enabled");
-    if (is_left_to_keepalived(doctor))
-        advise_either_daemon(doctor, line);
-    else
-        doctor_remedy(line, "Run 'systemctl enable vipgossipd'");
 }
 
 static void say_no_daemon(const struct doctor *doctor, struct doctor_line *line)
@@ -117,8 +118,6 @@ static const char *advise_way_out(const struct doctor *doctor)
 /* Reports the units that vipgossipd's start waits for. Returns false if it waits for none. */
 static bool say_boot_wait(const struct doctor *doctor, struct doctor_line *line)
 {
-    if (!doctor_has_systemd(doctor))
-        return false;
     const struct doctor_wait wait = doctor_find_wait(doctor, UNIT_DAEMON);
 
     if (wait.first.text[0] == '\0')

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: MIT
 #include "checks/units.h"
 
-#include "common/array.h"
 #include "facts/access.h"
 #include "facts/files.h"
 #include "facts/systemd.h"
@@ -9,57 +8,30 @@
 #include "shared/unit.h"
 #include "text/buffer.h"
 
-#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #define POLKIT_RULES_DIR "/etc/polkit-1/rules.d"
 
-/* The unit search path, in the order of systemd.unit(5). Generators create units from fstab, init
- * scripts and Quadlet files. */
-static const char *const places[] = {
-    "/run/systemd/transient",       "/run/systemd/generator.early",  "/etc/systemd/system",
-    "/etc/systemd/system.attached", "/run/systemd/system",           "/run/systemd/system.attached",
-    "/run/systemd/generator",       "/usr/local/lib/systemd/system", "/usr/lib/systemd/system",
-    "/lib/systemd/system",          "/run/systemd/generator.late"};
+/* A word of a VIP's `service`. */
+struct service {
+    const struct conf_vip *vip;
+    const char *name;
+    struct unit unit;
+};
 
-/* Resolves an alias, such as mysql.service, because polkit sees the target's name. A masked unit
- * resolves to "null". */
-static const char *resolved_name(const struct doctor *doctor, const char *unit,
-                                 char target[static DOCTOR_PATH_MAX])
+struct services {
+    unsigned count;
+    struct service *all;
+};
+
+/* Resolves an alias, such as mysql.service, because polkit sees the target's name. */
+static const char *resolve_name(const struct service *service)
 {
-    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
-        char path[DOCTOR_PATH_MAX];
+    const char *id = unit_get(&service->unit, "Id");
 
-        (void)snprintf(path, sizeof(path), "%s/%s", places[i], unit);
-        const ssize_t length =
-            readlink(doctor_locate(doctor, path).text, target, DOCTOR_PATH_MAX - 1);
-        if (length > 0) {
-            target[length] = '\0';
-            return basename(target);
-        }
-    }
-    return unit;
-}
-
-/* Looks for the unit, or for its template if it is an instance. */
-static bool is_installed(const struct doctor *doctor, const char *unit)
-{
-    const char *at = strchr(unit, '@');
-    const char *type = strrchr(unit, '.');
-
-    for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
-        char path[DOCTOR_PATH_MAX];
-
-        (void)snprintf(path, sizeof(path), "%s/%s", places[i], unit);
-        if (doctor_exists(doctor, path))
-            return true;
-        (void)snprintf(path, sizeof(path), "%s/%.*s@%s", places[i],
-                       at != nullptr ? (int)(at - unit) : 0, unit, type != nullptr ? type : "");
-        if (at != nullptr && doctor_exists(doctor, path))
-            return true;
-    }
-    return false;
+    return id[0] != '\0' ? id : service->name;
 }
 
 static bool has_polkit(const struct doctor *doctor)
@@ -136,36 +108,33 @@ static void say_missing_rules(const struct doctor *doctor, const char *missing,
     }
 }
 
-static void check_unit(const struct doctor *doctor, const char *unit, struct doctor_line *line)
+static void check_unit(const struct doctor *doctor, const struct service *service,
+                       char missing[static MISSING_BYTES], struct doctor_line *line)
 {
-    char target[DOCTOR_PATH_MAX];
+    const char *name = service->name;
 
-    if (strcmp(resolved_name(doctor, unit, target), "null") == 0) {
-        doctor_say(line, DOCTOR_FAIL, "%s is masked", unit);
-        doctor_remedy(line, "Run 'systemctl unmask %s'", advice_quote_unit(unit).text);
-    } else if (!is_installed(doctor, unit)) {
-        doctor_say(line, DOCTOR_FAIL, "%s is not installed", unit);
+    switch (doctor_install_of(&service->unit)) {
+    case INSTALL_UNKNOWN:
+        doctor_say_no_systemd_reply(doctor, name, line);
+        return; /* a polkit rule may name the unit behind an alias */
+    case INSTALL_MASKED:
+        doctor_say(line, DOCTOR_FAIL, "%s is masked", name);
+        doctor_remedy(line, "Run 'systemctl unmask %s'", advice_quote_unit(name).text);
+        break;
+    case INSTALL_MISSING:
+        doctor_say(line, DOCTOR_FAIL, "%s is not installed", name);
         doctor_remedy(line, "Install it, or correct 'service' (see 'systemctl list-unit-files')");
-    } else if (doctor_starts_at_boot(doctor, unit)) {
+        break;
+    case INSTALL_ENABLED:
         doctor_say(line, DOCTOR_WARN,
-                   "%s is enabled, so it also starts on nodes that do not hold the VIP", unit);
-        doctor_remedy(line, "Run 'systemctl disable %s'", advice_quote_unit(unit).text);
+                   "%s is enabled, so it also starts on nodes that do not hold the VIP", name);
+        doctor_remedy(line, "Run 'systemctl disable %s'", advice_quote_unit(name).text);
+        break;
+    case INSTALL_DISABLED:
+        break;
     }
-}
-
-static void check_units(const struct doctor *doctor, const struct conf_vip *vip,
-                        char missing[static MISSING_BYTES], struct doctor_line *line)
-{
-    const bool is_allowed = has_started(doctor, vip->name);
-
-    for (unsigned i = 0; i < vip->services.count; i++) {
-        const char *unit = conf_word(&doctor->conf, &vip->services, i);
-        char target[DOCTOR_PATH_MAX];
-
-        check_unit(doctor, unit, line);
-        if (!is_allowed)
-            note_missing_rule(doctor, resolved_name(doctor, unit, target), missing);
-    }
+    if (!has_started(doctor, service->vip->name))
+        note_missing_rule(doctor, resolve_name(service), missing);
 }
 
 /* Returns whether the daemon confirms that this host serves no client of the VIP. */
@@ -177,29 +146,17 @@ static bool is_standby(const struct doctor *doctor, const struct snapshot_vip *v
            !snapshot_is_migrating(doctor->status, vip);
 }
 
-static bool has_unit(const struct doctor *doctor, const struct conf_vip *vip, const char *unit)
-{
-    char wanted[DOCTOR_PATH_MAX];
-    char target[DOCTOR_PATH_MAX];
-    const char *name = resolved_name(doctor, unit, wanted);
-
-    for (unsigned i = 0; i < vip->services.count; i++)
-        if (strcmp(resolved_name(doctor, conf_word(&doctor->conf, &vip->services, i), target),
-                   name) == 0)
-            return true;
-    return false;
-}
-
 /* Returns a VIP of the unit that another node holds. Returns nullptr if there is none, or if any
  * VIP may need the unit on this host. */
-static const struct snapshot_vip *find_vip_elsewhere(const struct doctor *doctor, const char *unit)
+static const struct snapshot_vip *find_vip_elsewhere(const struct doctor *doctor,
+                                                     struct services services, const char *unit)
 {
     const struct snapshot_vip *ret = nullptr;
 
-    EACH_CONF_VIP (section, doctor) {
-        const struct snapshot_vip *vip = snapshot_vip(doctor->status, section->name);
+    for (unsigned i = 0; i < services.count; i++) {
+        const struct snapshot_vip *vip = snapshot_vip(doctor->status, services.all[i].vip->name);
 
-        if (!has_unit(doctor, section, unit))
+        if (strcmp(resolve_name(&services.all[i]), unit) != 0)
             continue;
         if (!vip->service.is_known || !is_standby(doctor, vip))
             return nullptr;
@@ -209,59 +166,69 @@ static const struct snapshot_vip *find_vip_elsewhere(const struct doctor *doctor
     return ret;
 }
 
-/* A unit with a job does not count: it stays active while its stop waits for other units. */
-static bool is_running(const struct doctor *doctor, const char *name)
+/* Reports a unit that someone has started on this standby. The daemon does not watch those. A unit
+ * with a job does not count: it stays active while its stop waits for other units. */
+static void check_standby(const struct doctor *doctor, struct services services,
+                          const struct service *service, struct doctor_line *line)
 {
-    const struct unit unit = doctor_show_unit(doctor, name);
-    const bool ret = unit_has(&unit, "ActiveState", "active") && !unit_has_job(&unit);
+    const struct snapshot_vip *vip = find_vip_elsewhere(doctor, services, resolve_name(service));
+    const bool is_lesser = line->result > DOCTOR_WARN;
 
-    unit_free(unit);
-    return ret;
+    if (vip == nullptr || vip != snapshot_vip(doctor->status, service->vip->name) ||
+        !unit_has(&service->unit, "ActiveState", "active") || unit_has_job(&service->unit))
+        return;
+    doctor_say(line, is_lesser ? line->result : DOCTOR_WARN,
+               "%s%s is running on this standby, although %s holds VIP %s",
+               is_lesser ? "warning: " : "", service->name, vip->holder, vip->name);
+    doctor_remedy(line,
+                  "Unless this host needs the unit for something else, run 'systemctl stop %s'; "
+                  "vipgossipd starts it when this node takes the VIP",
+                  advice_quote_unit(service->name).text);
 }
 
-/* Reports the units that someone has started on this standby. The daemon does not watch those. */
-static void check_standby(const struct doctor *doctor, const struct conf_vip *section,
-                          struct doctor_line *line)
+/* Asks systemd about each unit once. `count` is the number of units of all VIPs. */
+static void check_services(const struct doctor *doctor, unsigned count, struct doctor_line *line)
 {
-    const struct snapshot_vip *own = snapshot_vip(doctor->status, section->name);
+    struct services services = {.all = calloc(count, sizeof(*services.all))};
+    char missing[MISSING_BYTES] = "";
+    struct passwd user;
 
-    for (unsigned i = 0; i < section->services.count; i++) {
-        const char *unit = conf_word(&doctor->conf, &section->services, i);
-        const struct snapshot_vip *vip = find_vip_elsewhere(doctor, unit);
-        const bool is_lesser = line->result > DOCTOR_WARN;
-
-        if (vip == nullptr || vip != own || !is_running(doctor, unit))
-            continue;
-        doctor_say(line, is_lesser ? line->result : DOCTOR_WARN,
-                   "%s%s is running on this standby, although %s holds VIP %s",
-                   is_lesser ? "warning: " : "", unit, vip->holder, vip->name);
-        doctor_remedy(
-            line,
-            "Unless this host needs the unit for something else, run 'systemctl stop %s'; "
-            "vipgossipd starts it when this node takes the VIP",
-            advice_quote_unit(unit).text);
+    if (services.all == nullptr) {
+        doctor_say(line, DOCTOR_WARN, "cannot examine the units: out of memory");
+        return;
     }
+    EACH_CONF_VIP (vip, doctor)
+        for (unsigned i = 0; i < vip->services.count; i++) {
+            const char *name = conf_word(&doctor->conf, &vip->services, i);
+
+            services.all[services.count++] =
+                (struct service){vip, name, doctor_show_unit(doctor, name)};
+        }
+    for (unsigned i = 0; i < services.count; i++)
+        check_unit(doctor, &services.all[i], missing, line);
+    for (unsigned i = 0; i < services.count; i++)
+        check_standby(doctor, services, &services.all[i], line);
+    if (missing[0] != '\0' && doctor_unit_user(doctor, &user)) /* root needs no rule */
+        say_missing_rules(doctor, missing, line);
+    for (unsigned i = 0; i < services.count; i++)
+        unit_free(services.all[i].unit);
+    free(services.all);
 }
 
 void doctor_units(const struct doctor *doctor, struct doctor_line *line)
 {
-    char missing[MISSING_BYTES] = "";
-    struct passwd user;
     unsigned count = 0;
 
     EACH_CONF_VIP (vip, doctor)
         count += vip->services.count;
     doctor_say(line, DOCTOR_OK, "%u unit%s follow%s a VIP", count, doctor_plural(count),
                count == 1 ? "s" : "");
-    if (count > 0 && !doctor_has_systemd(doctor)) {
-        doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which is not running here");
-        doctor_remedy(line, "Run vipgossipd on a host with systemd, or remove 'service'");
-    } else {
-        EACH_CONF_VIP (vip, doctor)
-            check_units(doctor, vip, missing, line);
+    if (count == 0)
+        return;
+    if (doctor_has_systemd(doctor)) {
+        check_services(doctor, count, line);
+        return;
     }
-    EACH_CONF_VIP (vip, doctor)
-        check_standby(doctor, vip, line);
-    if (missing[0] != '\0' && doctor_unit_user(doctor, &user)) /* root needs no rule */
-        say_missing_rules(doctor, missing, line);
+    doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which is not running here");
+    doctor_remedy(line, "Run vipgossipd on a host with systemd, or remove 'service'");
 }

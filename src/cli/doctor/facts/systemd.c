@@ -6,10 +6,8 @@
 #include "import/daemons.h"
 #include "text/buffer.h"
 
-#include <stdio.h>
 #include <string.h>
 
-#define SYSTEMCTL "/usr/bin/systemctl"
 #define CHAIN_MAX 16 /* a longer chain of waiting units is not followed */
 
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
@@ -25,23 +23,21 @@ bool doctor_has_systemd(const struct doctor *doctor)
     return installed_has_systemd(doctor->root);
 }
 
-bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit)
+/* Older hosts keep /bin apart from /usr/bin. */
+static struct doctor_path find_systemctl(const struct doctor *doctor)
 {
-    char path[DOCTOR_PATH_MAX];
-
-    (void)snprintf(path, sizeof(path), "/etc/systemd/system/multi-user.target.wants/%s", unit);
-    return doctor_exists(doctor, path);
+    return doctor_locate(doctor, doctor_exists(doctor, "/usr/bin/systemctl") ? "/usr/bin/systemctl"
+                                                                             : "/bin/systemctl");
 }
 
 struct unit doctor_show_unit(const struct doctor *doctor, const char *name)
 {
-    return unit_show_with(doctor_locate(doctor, SYSTEMCTL).text, name);
+    return doctor_has_systemd(doctor) ? unit_show_with(find_systemctl(doctor).text, name)
+                                      : (struct unit){};
 }
 
 bool doctor_has_unit(const struct doctor *doctor, const char *name)
 {
-    if (!doctor_has_systemd(doctor))
-        return false;
     const struct unit unit = doctor_show_unit(doctor, name);
     const bool ret = unit_has(&unit, "LoadState", "loaded") || unit_is_up(&unit);
 
@@ -49,9 +45,29 @@ bool doctor_has_unit(const struct doctor *doctor, const char *name)
     return ret;
 }
 
+enum doctor_install doctor_install_of(const struct unit *unit)
+{
+    if (unit->properties == nullptr)
+        return INSTALL_UNKNOWN;
+    if (unit_has(unit, "LoadState", "not-found"))
+        return INSTALL_MISSING;
+    if (unit_has(unit, "LoadState", "masked"))
+        return INSTALL_MASKED;
+    return unit_has(unit, "UnitFileState", "enabled") ? INSTALL_ENABLED : INSTALL_DISABLED;
+}
+
+enum doctor_install doctor_find_install(const struct doctor *doctor, const char *name)
+{
+    const struct unit unit = doctor_show_unit(doctor, name);
+    const enum doctor_install ret = doctor_install_of(&unit);
+
+    unit_free(unit);
+    return ret;
+}
+
 const char *doctor_keepalived_unit(const struct doctor *doctor)
 {
-    return doctor_has_systemd(doctor) ? daemons_choose_unit(doctor_locate(doctor, SYSTEMCTL).text)
+    return doctor_has_systemd(doctor) ? daemons_choose_unit(find_systemctl(doctor).text)
                                       : UNIT_KEEPALIVED;
 }
 

@@ -12,9 +12,19 @@ bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
 struct unit doctor_show_unit(const struct doctor *doctor, const char *name);
 /* Returns whether systemd is running and has that unit, so that systemctl can be advised for it. */
 bool doctor_has_unit(const struct doctor *doctor, const char *name);
-bool doctor_starts_at_boot(const struct doctor *doctor, const char *unit);
 /* Returns the name of keepalived's unit on this host, without ".service". */
 const char *doctor_keepalived_unit(const struct doctor *doctor);
+
+enum doctor_install {
+    INSTALL_UNKNOWN, /* systemd does not run or does not answer; without D-Bus, only root may ask */
+    INSTALL_MISSING,
+    INSTALL_MASKED,
+    INSTALL_DISABLED,
+    INSTALL_ENABLED,
+};
+
+enum doctor_install doctor_install_of(const struct unit *unit);
+enum doctor_install doctor_find_install(const struct doctor *doctor, const char *name);
 
 struct doctor_wait {
     struct unit_word first; /* "" if the unit waits for no other */

@@ -64,3 +64,11 @@ struct advice_text doctor_advise_setting(const struct doctor *doctor, const char
     return advice_format("%s = \"%s\" in the %s section", key, value,
                          doctor->conf.pool_count > 0 ? "vip or pool" : "vip");
 }
+
+void doctor_say_no_systemd_reply(const struct doctor *doctor, const char *unit,
+                                 struct doctor_line *line)
+{
+    doctor_say(line, DOCTOR_SKIP, "systemd did not reply to a query about %s", unit);
+    if (doctor->lacks_root)
+        doctor_remedy_sudo(doctor, line);
+}

@@ -8,6 +8,9 @@
 struct advice_text doctor_quote(const struct doctor *doctor, struct advice_command command);
 /* Sets the remedy for a check that only root can run. */
 void doctor_remedy_sudo(const struct doctor *doctor, struct doctor_line *line);
+/* Skips a check because the state of a unit is unknown, although systemd is running. */
+void doctor_say_no_systemd_reply(const struct doctor *doctor, const char *unit,
+                                 struct doctor_line *line);
 /* Remedies for this host, such as "run 'systemctl start vipgossipd' on this host". */
 struct advice_text doctor_advise_start(const struct doctor *doctor);
 struct advice_text doctor_advise_restart(const struct doctor *doctor);

@@ -74,10 +74,14 @@ static void test_unit_that_is_not_enabled_is_a_warning(void **state)
 
     expect(patient, doctor_service, DOCTOR_SKIP, "systemd is not running", "");
     lay(patient, "/run/systemd/system/x", "");
+    expect(patient, doctor_service, DOCTOR_SKIP, "systemd did not reply", "");
+    lay_unit(patient, UNIT_DAEMON, "LoadState=not-found");
     expect(patient, doctor_service, DOCTOR_SKIP, "is not installed", "");
-    lay(patient, "/usr/lib/systemd/system/vipgossipd.service", "[Service]\n");
+    lay_unit(patient, UNIT_DAEMON, "LoadState=masked");
+    expect(patient, doctor_service, DOCTOR_WARN, "not enabled", "systemctl unmask vipgossipd && ");
+    lay_unit(patient, UNIT_DAEMON, "LoadState=loaded\nUnitFileState=disabled");
     expect(patient, doctor_service, DOCTOR_WARN, "not enabled", "systemctl enable vipgossipd");
-    lay(patient, "/etc/systemd/system/multi-user.target.wants/vipgossipd.service", "");
+    lay_unit(patient, UNIT_DAEMON, "LoadState=loaded\nUnitFileState=enabled");
     expect(patient, doctor_service, DOCTOR_OK, "starts at boot", "");
 }
 

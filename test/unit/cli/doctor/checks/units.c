@@ -8,12 +8,12 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cmocka.h>
 
-#define RULES "/etc/polkit-1/rules.d/50-vipgossip.rules"
+#define LOADED "LoadState=loaded\n"
+#define RULES  "/etc/polkit-1/rules.d/50-vipgossip.rules"
 
 /* The VIP has these units; vipgossipd runs as a user, and polkit is there. */
 static struct patient *follow(void **state, const char *words, size_t size, uint8_t count)
@@ -22,36 +22,14 @@ static struct patient *follow(void **state, const char *words, size_t size, uint
 
     memcpy(patient->doctor.conf.words, words, size);
     patient->doctor.conf.vips[0].services = (struct conf_words){.first = 0, .count = count};
-    lay(patient, "/run/systemd/system/x", "");
     lay(patient, "/etc/passwd", "root:x:0:0::/:/bin/sh\nvipgossip:x:990:990::/:/bin/sh\n");
     lay(patient, "/usr/lib/systemd/system/vipgossipd.service", "[Service]\nUser=vipgossip\n");
     lay(patient, "/usr/lib/polkit-1/polkitd", "");
-    lay(patient, "/usr/lib/systemd/system/a.service", "[Service]\n");
+    lay_unit(patient, "a.service", LOADED);
     return patient;
 }
 
 #define FOLLOW(words, count) follow(state, words, sizeof(words), count)
-
-static void lay_link(const struct patient *patient, const char *path, const char *target)
-{
-    char whole[256];
-
-    lay(patient, path, "");
-    (void)snprintf(whole, sizeof(whole), "%s%s", patient->root, path);
-    assert_int_equal(unlink(whole), 0);
-    assert_int_equal(symlink(target, whole), 0);
-}
-
-/* Lays a systemctl that shows these properties, and fails any other command. */
-static void lay_systemctl(const struct patient *patient, const char *properties)
-{
-    char text[256];
-
-    (void)snprintf(text, sizeof(text), "#!/bin/sh\n[ $1 = show ] && echo '%s'\n", properties);
-    lay(patient, "/usr/bin/systemctl", text);
-    (void)snprintf(text, sizeof(text), "%s/usr/bin/systemctl", patient->root);
-    assert_int_equal(chmod(text, 0755), 0);
-}
 
 #define STANDBY   "\"state\": \"standby\", \"holder\": \"two\", \"service\": {}"
 #define HOLDING   "\"state\": \"holding\", \"holder\": \"one\", \"service\": {}"
@@ -80,11 +58,11 @@ static void test_a_unit_is_installed_not_masked_and_left_to_the_vip(void **state
 
     lay(patient, RULES, "b@1.service");
     expect(patient, doctor_units, DOCTOR_FAIL, "b@1.service is not installed", "correct 'service'");
-    lay(patient, "/etc/systemd/system/b@.service", "[Service]\n");
+    lay_unit(patient, "b@1.service", LOADED "UnitFileState=disabled");
     expect(patient, doctor_units, DOCTOR_OK, "1 unit follows a VIP", "");
-    lay(patient, "/etc/systemd/system/multi-user.target.wants/b@1.service", "");
+    lay_unit(patient, "b@1.service", LOADED "UnitFileState=enabled");
     expect(patient, doctor_units, DOCTOR_WARN, "is enabled", "systemctl disable b@1.service");
-    lay_link(patient, "/etc/systemd/system/b@1.service", "/dev/null");
+    lay_unit(patient, "b@1.service", "LoadState=masked");
     expect(patient, doctor_units, DOCTOR_FAIL, "b@1.service is masked", "systemctl unmask");
 }
 
@@ -92,7 +70,7 @@ static void test_polkit_has_to_know_a_rule_unless_the_daemon_has_started_them(vo
 {
     struct patient *patient = FOLLOW("a.service\0b.service", 2);
 
-    lay(patient, "/usr/lib/systemd/system/b.service", "[Service]\n");
+    lay_unit(patient, "b.service", LOADED);
     expect(patient, doctor_units, DOCTOR_FAIL, "lets vipgossipd start and stop \"a.service\", \"b",
            "[\"a.service\", \"b.service\"].indexOf(action.lookup(\"unit\"))");
     lay(patient, RULES, "[\"a.service\"]");
@@ -108,8 +86,7 @@ static void test_polkit_is_asked_about_the_unit_behind_an_alias(void **state)
 {
     const struct patient *patient = FOLLOW("alias.service", 1);
 
-    lay_link(patient, "/etc/systemd/system/alias.service", "/lib/systemd/system/a.service");
-    lay(patient, "/lib/systemd/system/a.service", "[Service]\n");
+    lay_unit(patient, "alias.service", LOADED "Id=a.service");
     lay(patient, RULES, "[\"alias.service\"]");
     expect(patient, doctor_units, DOCTOR_FAIL, "\"a.service\"", "[\"a.service\"].indexOf");
 }
@@ -131,8 +108,17 @@ static void test_a_generated_unit_is_installed(void **state)
     const struct patient *patient = FOLLOW("mnt.mount", 1);
 
     lay(patient, RULES, "mnt.mount");
-    lay(patient, "/run/systemd/generator/mnt.mount", "[Mount]\n");
+    lay_unit(patient, "mnt.mount", LOADED "UnitFileState=generated");
     expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
+}
+
+static void test_a_systemd_that_does_not_reply_is_no_fault_of_the_unit(void **state)
+{
+    struct patient *patient = FOLLOW("a.service", 1);
+
+    lay(patient, "/usr/bin/systemctl", "#!/bin/sh\nexit 1\n");
+    patient->doctor.lacks_root = true;
+    expect(patient, doctor_units, DOCTOR_OK, "did not reply to a query about a.service", "sudo");
 }
 
 static void test_polkit_0_105_fails_even_with_a_rule(void **state)
@@ -154,13 +140,13 @@ static void test_a_unit_that_runs_on_a_standby_is_named(void **state)
 
     lay(patient, RULES, "a.service");
     answer(patient, WEB(STANDBY));
-    lay_systemctl(patient, "ActiveState=active\nJob=");
+    lay_unit(patient, "a.service", LOADED "ActiveState=active\nJob=");
     expect(patient, doctor_units, DOCTOR_WARN,
            "a.service is running on this standby, although two holds VIP web",
            "'systemctl stop a.service'");
-    lay_systemctl(patient, "ActiveState=active\nJob=7");
+    lay_unit(patient, "a.service", LOADED "ActiveState=active\nJob=7");
     expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
-    lay_systemctl(patient, "ActiveState=inactive\nJob=");
+    lay_unit(patient, "a.service", LOADED "ActiveState=inactive\nJob=");
     expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
 }
 
@@ -177,7 +163,7 @@ static void test_no_stop_is_advised_for_a_unit_that_may_serve_clients(void **sta
     struct patient *patient = FOLLOW("a.service", 1);
 
     lay(patient, RULES, "a.service");
-    lay_systemctl(patient, "ActiveState=active");
+    lay_unit(patient, "a.service", LOADED "ActiveState=active");
     for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
         answer(patient, answers[i]);
         expect(patient, doctor_units, DOCTOR_OK, "1 unit", "");
@@ -191,7 +177,7 @@ static void test_a_shared_unit_may_run_on_the_holder_of_either_vip(void **state)
 
     conf->vips[conf->vip_count++] = (struct conf_vip){.name = "mail", .services = {.count = 1}};
     lay(patient, RULES, "a.service");
-    lay_systemctl(patient, "ActiveState=active");
+    lay_unit(patient, "a.service", LOADED "ActiveState=active");
     answer(patient, WEB(STANDBY "}, {\"name\": \"mail\", " HOLDING));
     expect(patient, doctor_units, DOCTOR_OK, "2 units", "");
     answer(patient, WEB(STANDBY "}, {\"name\": \"mail\", " STANDBY));
@@ -207,6 +193,7 @@ int main(void)
         CHECKED(test_polkit_has_to_know_a_rule_unless_the_daemon_has_started_them),
         CHECKED(test_polkit_is_asked_about_the_unit_behind_an_alias),
         CHECKED(test_a_generated_unit_is_installed),
+        CHECKED(test_a_systemd_that_does_not_reply_is_no_fault_of_the_unit),
         CHECKED(test_polkit_0_105_fails_even_with_a_rule),
         CHECKED(test_without_polkit_only_root_can_start_units),
         CHECKED(test_a_unit_that_runs_on_a_standby_is_named),

@@ -86,8 +86,6 @@ static void test_a_snap_that_starts_at_boot_is_not_called_disabled(void **state)
 
     lay(patient, "/etc/keepalived/keepalived.conf", "virtual_ipaddress {\n 10.0.0.100\n}\n");
     lay_unit(patient, UNIT_KEEPALIVED_SNAP, ENABLED);
-    lay(patient, "/etc/systemd/system/multi-user.target.wants/" UNIT_KEEPALIVED_SNAP ".service",
-        "");
     expect(patient, doctor_other_daemons, DOCTOR_WARN, "is not running",
            "'systemctl disable --now snap.keepalived.daemon'");
 }

@@ -345,6 +345,16 @@ def test_vrrp_on_the_link_fails_only_for_an_address_of_ours(make_cluster, versio
         assert_line(doctor(cluster["n1"])["vrrp"], "ok", stranger.v4, "no VIP of this cluster")
 
 
+@timing.sensitive()
+def test_a_remedy_that_begins_with_our_name_gets_no_capital(make_cluster):
+    cluster = make_cluster(1)
+    cluster.start("n1")
+    cluster.wait_holder("n1")
+    with Speaker(cluster.net.hosts["client"], vrrp(3, VIP)):
+        said = run_doctor(cluster["n1"], "-c", str(cluster["n1"].file)).stdout
+    assert "Fix: vipgossip already serves the VIP on n1" in said, said
+
+
 @pytest.mark.parametrize("value, scope", [(0, "global"), (1, "global"), (2, "global"),
                                           (3, "global"), (3, "host"), (8, "global")])
 def test_arp_ignore_is_judged_as_it_behaves(make_cluster, value, scope):

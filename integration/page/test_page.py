@@ -128,6 +128,8 @@ def page(three, serve, browser):
 def test_a_drain_a_failover_and_the_death_of_the_daemon_are_seen_as_they_happen(three, page):
     assert "If n1 fails, n2 takes over." in page.text("#verdict")
     assert page.run("return document.title").startswith("✓")
+    assert page.run("return ['run it', 'vipgossipd runs'].map(capital)") == [
+        "Run it", "vipgossipd runs"]
 
     assert three["n1"].tool("drain").returncode == 0
     page.wait_text("#headline", "is held by n2$")

@@ -89,7 +89,6 @@
 #include "shared/table.h"
 #include "text/buffer.h"
 
-#include <ctype.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -292,11 +291,14 @@ static void print_json(const struct doctor *doctor, const struct doctor_line *li
 
 static void print_remedy(const struct doctor_line *line, struct doctor_span remedy, FILE *out)
 {
-    const char *text = line->remedy + remedy.start;
+    char text[sizeof(line->remedy)];
 
-    if (line->remedy[0] != '\0' && remedy.start < remedy.end)
-        wrap_print(out, "%*sFix: %c%.*s", RESULT_WIDTH, "", toupper((unsigned char)text[0]),
-                   (int)(remedy.end - remedy.start) - 1, text + 1);
+    if (line->remedy[0] == '\0' || remedy.start >= remedy.end)
+        return;
+    (void)snprintf(text, sizeof(text), "%.*s", (int)(remedy.end - remedy.start),
+                   line->remedy + remedy.start);
+    doctor_capitalize(text);
+    wrap_print(out, "%*sFix: %s", RESULT_WIDTH, "", text);
 }
 
 static void print_result(enum doctor_result result, FILE *out)

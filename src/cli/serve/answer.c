@@ -164,7 +164,7 @@ static enum MHD_Result refuse_for(struct http_client *client, const struct upstr
 {
     char *text;
 
-    if (asprintf(&text, "%s\n  Fix: %s\n", why->problem, why->remedy) < 0)
+    if (asprintf(&text, "%s\n  Fix: %s\n", why->problem, why->remedy.text) < 0)
         return MHD_NO;
     marks_strip(text);
     return send_text(client, MHD_HTTP_SERVICE_UNAVAILABLE, TEXT_TYPE, text);
@@ -205,10 +205,11 @@ static enum MHD_Result answer_status(struct http_client *client)
         return send_text(client, MHD_HTTP_OK, JSON_TYPE,
                          json_dumps(upstream->facts, JSON_INDENT(2) | JSON_PRESERVE_ORDER));
     const struct upstream_failure *why = &upstream->error;
-    json_t *unknown = json_pack(
-        "{s:s,s:[s],s:[s],s:[s],s:[o],s:[o]}", "status", "unknown", "problems", why->problem,
-        "problem_codes", "no_daemon", "problem_levels", "unknown", "problem_remedies",
-        marks_to_string(why->remedy), "problem_parts", problems_split(why->problem, why->remedy));
+    json_t *unknown =
+        json_pack("{s:s,s:[s],s:[s],s:[s],s:[o],s:[o]}", "status", "unknown", "problems",
+                  why->problem, "problem_codes", "no_daemon", "problem_levels", "unknown",
+                  "problem_remedies", marks_to_string(why->remedy.text), "problem_parts",
+                  problems_split(why->problem, why->remedy.text));
     char *text = json_dumps(unknown, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
     json_decref(unknown);
     return send_text(client, MHD_HTTP_SERVICE_UNAVAILABLE, JSON_TYPE, text);

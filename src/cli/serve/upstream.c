@@ -16,14 +16,6 @@
 
 /* --- one request on the control socket (ipc/control.h) --- */
 
-/* Advice for the user. Only the daemon knows whether it runs in a container, so each text covers
- * both cases. */
-#define ADVICE_START \
-    "run " COMMAND("systemctl start vipgossipd") " or start the vipgossip container"
-#define ADVICE_RESTART \
-    "run " COMMAND("systemctl restart vipgossipd") " or restart the vipgossip container"
-#define ADVICE_READ_LOG "read " COMMAND("journalctl -u vipgossipd") " or the container's log"
-
 /* A request and its replies. It frees itself once `poll` is closed. */
 struct exchange {
     uv_poll_t poll;
@@ -67,10 +59,11 @@ static void on_readable(uv_poll_t *poll, int status, int)
         exchange->end(exchange->upstream, error.text);
 }
 
+/* Only the daemon knows whether it runs in a container, so `remedy` must cover both cases. */
 static void describe(struct upstream_failure *ret, const char *problem, const char *remedy)
 {
     (void)snprintf(ret->problem, sizeof(ret->problem), "%s", problem);
-    ret->remedy = remedy;
+    ret->remedy = advice_format("%s", remedy);
 }
 
 static void describe_connect_error(struct upstream_failure *ret, const char *socket, int error)
@@ -81,11 +74,11 @@ static void describe_connect_error(struct upstream_failure *ret, const char *soc
                  " as a member of the socket's group, usually vipgossip");
     else if (error == EAGAIN)
         describe(ret, "vipgossipd is not responding: it hangs, is frozen or has too many clients",
-                 ADVICE_RESTART);
+                 advice_restart(nullptr, nullptr).text);
     else if (error == ENOMEM)
         describe(ret, "vipgossip serve is out of memory", "free some memory on this host");
     else
-        describe(ret, "cannot connect to vipgossipd", ADVICE_START);
+        describe(ret, "cannot connect to vipgossipd", advice_start(nullptr, nullptr).text);
     (void)buffer_append(ret->problem, sizeof(ret->problem), ": %s (%s)", uv_strerror(-error),
                         socket);
     utf8_clean(ret->problem);
@@ -153,7 +146,7 @@ static void on_facts(struct upstream *upstream, json_t *facts)
 
 static void on_status_failed(struct upstream *upstream, const char *why)
 {
-    describe(&upstream->error, why, ADVICE_READ_LOG);
+    describe(&upstream->error, why, advice_log(nullptr, nullptr).text);
     set_facts(upstream, nullptr);
 }
 
@@ -162,7 +155,7 @@ static void on_timeout(uv_timer_t *timer)
     struct upstream *upstream = timer->data;
 
     describe(&upstream->error, "vipgossipd is not responding: it hangs or is frozen",
-             ADVICE_RESTART);
+             advice_restart(nullptr, nullptr).text);
     set_facts(upstream, nullptr);
 }
 
@@ -233,7 +226,7 @@ static void on_events_failed(struct upstream *upstream, const char *why)
 {
     exchange_stop(&upstream->follower);
     upstream->tried_ms = uv_now(upstream->loop);
-    describe(&upstream->events_error, why, ADVICE_READ_LOG);
+    describe(&upstream->events_error, why, advice_log(nullptr, nullptr).text);
     upstream->changed(upstream->arg);
 }
 

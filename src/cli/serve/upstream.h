@@ -7,6 +7,7 @@
 #pragma once
 
 #include "ipc/control.h"
+#include "status/advice.h"
 
 #include <jansson.h>
 #include <stdint.h>
@@ -15,7 +16,7 @@
 /* Why a connection to the daemon ended, as shown to the user. */
 struct upstream_failure {
     char problem[512];
-    const char *remedy; /* a string literal, with marks */
+    struct advice_text remedy; /* with marks */
 };
 
 /* The buffer holds all events that the daemon may replay, or the oldest would look new. */

@@ -5,5 +5,6 @@ vg_library(status
           problems/problems_node.c problems/problems_outage.c problems/problems_pool.c
           problems/problems_redundancy.c problems/problems_view.c problems/problems_vip.c
           problems/problems_weight.c
-          base/advice.c base/pauses.c base/peer.c base/pool.c base/snapshot.c base/strays.c
+          base/advice.c base/network.c base/pauses.c base/peer.c base/pool.c base/snapshot.c
+          base/strays.c
   LINK vg_host vg_ipc vg_script vg_shared)

@@ -22,6 +22,7 @@
  * base/: the parsed status, and what the rules and other commands derive from it
  *   strays               another program's copies of a VIP on this host
  *   pauses               tolerated pauses, and the settings that tolerate one
+ *   network              remedies for interfaces, addresses and hosts; doctor gives them too
  *   advice               remedies that fit how the daemon is run
  *   peer                 classifies another node
  *   pool                 the addresses of pools

@@ -10,8 +10,8 @@
 #include "host/leftover.h"
 #include "launch/launch.h"
 #include "shared/file_mode.h"
+#include "status/network.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <sodium.h>
 #include <string.h>
@@ -116,7 +116,7 @@ static void say_bad_key(const struct conf_error *error, struct doctor_line *line
 
     doctor_say(line, DOCTOR_FAIL, "%.*s",
                error->advice_at == 0 ? (int)sizeof(error->text) : error->advice_at, error->text);
-    doctor_remedy(line, "%c%s", toupper((unsigned char)advice[0]), advice + 1);
+    doctor_advise(line, "%s", advice);
 }
 
 void doctor_key(const struct doctor *doctor, struct doctor_line *line)
@@ -254,10 +254,10 @@ void doctor_node(const struct doctor *doctor, struct doctor_line *line)
         doctor_say(line, DOCTOR_FAIL,
                    "another host (%s) also has this node's address (%s); it may be a clone", mac,
                    list);
-        doctor_remedy(
-            line, "To fix this, %s, then give it an address and a name of its own",
-            advice_disable(doctor->status, advice_format("the host with MAC address %s", mac).text)
-                .text);
+        doctor_remedy(line, "To fix this, %s",
+                      advice_for_clone(doctor->status,
+                                       advice_format("the host with MAC address %s", mac).text)
+                          .text);
         return;
     }
     if (is_here) {

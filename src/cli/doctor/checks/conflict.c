@@ -12,6 +12,7 @@
 #include "findings/remedy.h"
 #include "host/leftover.h"
 #include "import/daemons.h"
+#include "status/network.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -107,10 +108,8 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
         doctor_say(line, DOCTOR_FAIL,
                    "%s is a VIP, but appears to be this host's own address on %s: %s", text,
                    interface, need);
-        doctor_remedy(line,
-                      "Give the VIP an unused address in %s on every node, then %s; remove the "
-                      "address only if the host does not need it",
-                      advice_configuration(doctor->status), doctor_advise_restart(doctor).text);
+        doctor_advise(line, "%s; remove the address only if the host does not need it",
+                      advice_for_own_address(doctor->status).text);
     } else if (daemon != nullptr) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (%s)", text, interface,
                    daemon, describe_pid(pid).text);

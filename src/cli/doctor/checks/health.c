@@ -8,7 +8,6 @@
 #include "findings/remedy.h"
 #include "ipc/checker.h"
 
-#include <ctype.h>
 #include <netdb.h>
 #include <stdio.h>
 #include <string.h>
@@ -175,9 +174,8 @@ void doctor_targets(const struct doctor *doctor, struct doctor_line *line)
         if (!conf_circular_find(conf, &conf->checks[i], &circular) &&
             !resolves_to_own_vip(conf, &conf->checks[i], &circular))
             continue;
-        circular.remedy[0] = (char)toupper((unsigned char)circular.remedy[0]);
         doctor_say(line, DOCTOR_WARN, "%s", circular.problem);
-        doctor_remedy(line, "%s", circular.remedy);
+        doctor_advise(line, "%s", circular.remedy);
     }
     doctor_say(line, DOCTOR_OK, "no check connects to its own VIP");
 }

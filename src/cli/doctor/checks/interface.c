@@ -5,6 +5,7 @@
 #include "facts/cluster.h"
 #include "facts/host.h"
 #include "findings/remedy.h"
+#include "status/network.h"
 #include "text/buffer.h"
 
 #include <linux/rtnetlink.h>
@@ -26,13 +27,10 @@ static void say_no_interface(const struct doctor *doctor, const struct conf_vip 
     doctor_say(line, DOCTOR_FAIL, "%s %s: no connected network on this host contains %s",
                vip->pool != 0 ? "pool" : "VIP", conf_vip_section_name(&doctor->conf, vip),
                CONF_ADDRESS_STRING(&doctor->conf.addresses[vip->address_first]));
-    doctor_remedy(line,
-                  "If the address is wrong, correct it in %s on every node ('ip route' lists this "
-                  "host's networks). If it is right, give this host an address in that network%s; "
-                  "set %s only if a router sends the address there",
-                  advice_configuration(doctor->status),
-                  doctor->status->environment ? "" : ", or leave this node out of its `nodes`",
-                  advise_interface(doctor, "NAME").text);
+    doctor_advise(
+        line, "%s",
+        advice_for_no_network(doctor->status, ADVICE_HERE, advise_interface(doctor, "NAME").text)
+            .text);
 }
 
 /* Returns the bridge or bond that the interface is a port of, or nullptr. */
@@ -131,17 +129,14 @@ static void check_link(const struct doctor *doctor, const char *name, struct doc
 
     if (link == nullptr) {
         doctor_say(line, DOCTOR_FAIL, "there is no interface %s", name);
-        doctor_remedy(line, "Correct the interface in %s ('ip link' lists them)",
-                      advice_configuration(doctor->status));
+        doctor_advise(line, "%s; 'ip link' lists the interfaces",
+                      advice_for_missing_link(doctor->status, ADVICE_HERE).text);
     } else if (!link->up) {
         doctor_say(line, DOCTOR_FAIL, "%s is down", name);
-        doctor_remedy(line, "Run 'ip link set %s up', and restore its static routes", name);
+        doctor_advise(line, "%s", advice_for_down_link(name, ADVICE_HERE).text);
     } else if (!link->carrier) {
         doctor_say(line, DOCTOR_FAIL, "%s has no carrier", name);
-        doctor_remedy(line,
-                      "Check its cable and the switch port; 'ip link show %s' shows LOWER_UP when "
-                      "it has a carrier",
-                      name);
+        doctor_advise(line, "%s", ADVICE_NO_CARRIER);
     } else if (master != nullptr) {
         say_port(doctor, link, master, line);
     } else if (conf_is_routed(name)) {

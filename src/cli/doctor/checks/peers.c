@@ -2,6 +2,7 @@
 #include "checks/peers.h"
 
 #include "facts/cluster.h"
+#include "status/network.h"
 #include "status/peer.h"
 
 void doctor_members(const struct doctor *doctor, struct doctor_line *line)
@@ -82,8 +83,7 @@ static void say_reach(const struct doctor *doctor, int node, unsigned path,
         doctor_say(line, DOCTOR_WARN,
                    "%s: %s is unreachable: the host is off, disconnected or on another network",
                    name, address);
-        doctor_remedy(line, "Power on %s, or correct its address; test with 'ping %s'", name,
-                      address);
+        doctor_advise(line, "%s; test with 'ping %s'", advice_for_no_host(name).text, address);
         break;
     case REACH_SILENT:
         if (is_expected) {

@@ -4,6 +4,7 @@
 #include "conf/routed.h"
 #include "facts/cluster.h"
 #include "facts/host.h"
+#include "status/network.h"
 
 #include <string.h>
 #include <sys/socket.h>

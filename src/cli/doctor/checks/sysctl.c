@@ -4,26 +4,11 @@
 #include "conf/routed.h"
 #include "facts/files.h"
 #include "facts/host.h"
+#include "status/network.h"
 
 #include <linux/rtnetlink.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-
-struct sysctl_name {
-    char text[16];
-};
-
-/* Converts an interface name for sysctl(8): eth0.10 becomes eth0/10. */
-static struct sysctl_name sysctl_name(const char *interface)
-{
-    struct sysctl_name ret;
-
-    (void)snprintf(ret.text, sizeof(ret.text), "%s", interface);
-    for (char *dot = strchr(ret.text, '.'); dot != nullptr; dot = strchr(dot, '.'))
-        *dot = '/';
-    return ret;
-}
 
 /* Adds a finding if there was no VIP of that family with a known interface to check. */
 static void say_if_unchecked(const struct doctor *doctor, uint8_t family, struct doctor_line *line)
@@ -95,7 +80,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
         doctor_remedy(line,
                       "Run 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
                       "net.ipv4.conf.all.arp_ignore=0', and correct the setting in /etc/sysctl.d",
-                      sysctl_name(interface).text);
+                      advice_sysctl_name(interface).text);
     } else {
         doctor_say(line, DOCTOR_OK, "%ld on %s: ARP requests for a VIP are answered", value,
                    interface);
@@ -108,7 +93,7 @@ static void visit_arp_ignore(const struct doctor *doctor, const char *interface,
         doctor_remedy(line,
                       "Run 'sysctl -w net.ipv4.conf.%s.drop_gratuitous_arp=0 "
                       "net.ipv4.conf.all.drop_gratuitous_arp=0'",
-                      sysctl_name(interface).text);
+                      advice_sysctl_name(interface).text);
     }
 }
 
@@ -147,8 +132,8 @@ static void visit_neighbours(const struct doctor *doctor, const char *interface,
         doctor_say(line, DOCTOR_OK,
                    "%s also answers for VIP %s; 'sysctl -w net.ipv4.conf.%s.arp_ignore=1 "
                    "net.ipv4.conf.%s.arp_announce=2' would leave that to %s",
-                   other->name, vip->name, sysctl_name(other->name).text,
-                   sysctl_name(other->name).text, interface);
+                   other->name, vip->name, advice_sysctl_name(other->name).text,
+                   advice_sysctl_name(other->name).text, interface);
     }
 }
 
@@ -221,7 +206,7 @@ static void visit_rp_filter(const struct doctor *doctor, const char *interface,
                "clients on %s are dropped",
                interface, out->name, interface);
     doctor_remedy(line, "Run 'sysctl -w net.ipv4.conf.%s.rp_filter=2'",
-                  sysctl_name(interface).text);
+                  advice_sysctl_name(interface).text);
 }
 
 void doctor_rp_filter(const struct doctor *doctor, struct doctor_line *line)
@@ -263,8 +248,7 @@ static void visit_ipv6(const struct doctor *doctor, const char *interface, struc
         return;
     }
     doctor_say(line, DOCTOR_FAIL, "IPv6 is disabled on %s, so the VIP cannot be added", interface);
-    doctor_remedy(line, "Run 'sysctl -w net.ipv6.conf.%s.disable_ipv6=0'",
-                  sysctl_name(interface).text);
+    doctor_advise(line, "%s", advice_for_no_ipv6(interface, ADVICE_HERE).text);
 }
 
 void doctor_ipv6(const struct doctor *doctor, struct doctor_line *line)

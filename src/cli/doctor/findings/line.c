@@ -57,16 +57,17 @@ void doctor_say(struct doctor_line *line, enum doctor_result result, const char 
     note_finding(line, append(line->detail, sizeof(line->detail), text));
 }
 
-void doctor_remedy(struct doctor_line *line, const char *format, ...)
+void doctor_capitalize(char *sentence)
 {
-    char text[sizeof(line->remedy)];
-    va_list arguments;
+    /* The names of our programs and units are lower case wherever they stand. */
+    if (strncmp(sentence, "vipgossip", strlen("vipgossip")) != 0)
+        sentence[0] = (char)toupper((unsigned char)sentence[0]);
+}
 
+static void add_remedy(struct doctor_line *line, char *text)
+{
     if (!line->is_last_shown || line->finding_count == 0)
         return;
-    va_start(arguments, format);
-    (void)vsnprintf(text, sizeof(text), format, arguments);
-    va_end(arguments);
     marks_strip(text);
     utf8_clean(text);
 
@@ -81,6 +82,29 @@ void doctor_remedy(struct doctor_line *line, const char *format, ...)
     if (line->remedy[0] != '\0')
         text[0] = (char)tolower((unsigned char)text[0]);
     *span = append(line->remedy, sizeof(line->remedy), text);
+}
+
+void doctor_remedy(struct doctor_line *line, const char *format, ...)
+{
+    char text[sizeof(line->remedy)];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    add_remedy(line, text);
+}
+
+void doctor_advise(struct doctor_line *line, const char *format, ...)
+{
+    char text[sizeof(line->remedy)];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof(text), format, arguments);
+    va_end(arguments);
+    doctor_capitalize(text);
+    add_remedy(line, text);
 }
 
 void doctor_each_interface(const struct doctor *doctor, int family, struct doctor_line *line,

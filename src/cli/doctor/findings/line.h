@@ -43,6 +43,11 @@ void doctor_say(struct doctor_line *line, enum doctor_result result, const char 
 /* Adds the remedy for the last finding: a sentence without its full stop. */
 [[gnu::format(printf, 2, 3)]]
 void doctor_remedy(struct doctor_line *line, const char *format, ...);
+/* The same for a remedy that begins with shared advice, which is in lower case. */
+[[gnu::format(printf, 2, 3)]]
+void doctor_advise(struct doctor_line *line, const char *format, ...);
+/* Gives the first word a capital, unless it is a name such as vipgossipd. */
+void doctor_capitalize(char *sentence);
 
 /* Calls `visit` once for each interface that has a VIP of this family (0: any). */
 typedef void doctor_visit_interface(const struct doctor *doctor, const char *name,

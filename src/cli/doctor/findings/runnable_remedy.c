@@ -13,7 +13,6 @@
 #include "findings/remedy.h"
 #include "text/buffer.h"
 
-#include <ctype.h>
 #include <grp.h>
 #include <limits.h>
 #include <stdio.h>
@@ -44,12 +43,6 @@ static struct word quote(const char *text)
         (void)buffer_append_whole(ret.text, sizeof(ret.text), "%s%c", is_plain ? "" : "\\", *text);
     }
     return ret;
-}
-
-static struct word capitalize(struct word sentence)
-{
-    sentence.text[0] = (char)toupper((unsigned char)sentence.text[0]);
-    return sentence;
 }
 
 /* Returns the file to repair. If the obstacle is in an interpreter, that is its script. */
@@ -239,7 +232,7 @@ static void advise_other_place(const struct doctor *doctor, const struct runnabl
         doctor_remedy(line, "Mount %s from a file that every user may read and execute",
                       verdict->file);
     else
-        doctor_remedy(line, "%s", capitalize(advise_copy(doctor, verdict, nullptr)).text);
+        doctor_advise(line, "%s", advise_copy(doctor, verdict, nullptr).text);
 }
 
 /* --- repairing it in place --- */

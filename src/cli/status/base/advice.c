@@ -172,20 +172,13 @@ struct advice_text advice_migrate(const struct snapshot *facts)
                          finish.text);
 }
 
-struct advice_text advice_delete_address(const struct conf_address *address, const char *interface)
-{
-    struct advice_text ret =
-        advice_format("ip addr del %s dev %s", CONF_NETWORK_STRING(address), interface);
-
-    utf8_clean(ret.text);
-    return ret;
-}
-
 /* Advises one step, in the wording that fits the deployment. */
 static struct advice_text advise_on_node(const struct snapshot *facts, const char *node,
                                          const char *with_unit, const char *without_unit,
                                          const char *in_container)
 {
+    if (facts == nullptr)
+        return advice_format("%s or %s", with_unit, in_container);
     const char *on_host = facts->lacks_units ? without_unit : with_unit;
 
     return advice_format("%s on %s", facts->container ? in_container : on_host, node);

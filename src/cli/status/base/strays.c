@@ -2,7 +2,7 @@
 #include "base/strays.h"
 
 #include "host/leftover.h"
-#include "status/advice.h"
+#include "status/network.h"
 #include "text/buffer.h"
 
 #include <string.h>

@@ -8,6 +8,7 @@
 #include "script/script.h"
 #include "shared/duration.h"
 #include "shared/json_field.h"
+#include "status/network.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -96,9 +97,7 @@ static bool judge_waiting(const struct view *view)
         problems_add(view, PROBLEM(status, "waiting_for_address"), "%s waits for %s",
                      node != nullptr ? node : "this host", waits_for);
         if (view->facts->waits_for_code == IPC_WAIT_OTHER_ADDRESS)
-            problems_remedy(view, "give the VIP an unused address in %s on every node, and %s",
-                            advice_configuration(view->facts),
-                            advice_restart(view->facts, ADVICE_HERE).text);
+            problems_remedy(view, "%s", advice_for_own_address(view->facts).text);
         else if (node != nullptr)
             problems_remedy(view, "give this host that address (" COMMAND("ip address")
                                   "), or stop the process that uses the "

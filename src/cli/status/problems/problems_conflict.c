@@ -11,6 +11,7 @@
 #include "base/pauses.h"
 #include "base/strays.h"
 #include "shared/duration.h"
+#include "status/network.h"
 #include "status/peer.h"
 
 #include <inttypes.h>
@@ -274,8 +275,7 @@ void problems_find_duplicate(const struct view *view)
         return;
     problems_add(view, CRITICAL("duplicate_node"), "two hosts run as node %s; one may be a clone",
                  node->name);
-    problems_remedy(view, "%s, then give it an address and a name of its own",
-                    advice_disable(view->facts, name_duplicate(view).text).text);
+    problems_remedy(view, "%s", advice_for_clone(view->facts, name_duplicate(view).text).text);
 }
 
 /* Returns the node that stops responding most often, or nullptr if none does so repeatedly. */

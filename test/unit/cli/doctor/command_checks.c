@@ -48,6 +48,23 @@ static void test_worst_finding_is_the_line_and_equals_stand_beside_each_other(vo
     assert_string_equal(line.remedy, "Run: g; fallback");
 }
 
+static void test_a_remedy_gets_a_capital_unless_it_begins_with_our_name(void **)
+{
+    static const char *const cases[][2] = {
+        {"run 'vipgossip reload'", "Run 'vipgossip reload'"},
+        {"vipgossip already serves the VIP", "vipgossip already serves the VIP"},
+        {"vipgossipd starts by itself", "vipgossipd starts by itself"},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct doctor_line line = {};
+
+        doctor_say(&line, DOCTOR_WARN, "a");
+        doctor_advise(&line, "%s", cases[i][0]);
+        assert_string_equal(line.remedy, cases[i][1]);
+    }
+}
+
 static void test_names_that_are_no_utf8_and_endless_details_stay_within_the_line(void **)
 {
     struct doctor_line line = {};
@@ -389,6 +406,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_worst_finding_is_the_line_and_equals_stand_beside_each_other),
+        cmocka_unit_test(test_a_remedy_gets_a_capital_unless_it_begins_with_our_name),
         cmocka_unit_test(test_names_that_are_no_utf8_and_endless_details_stay_within_the_line),
         CHECKED(test_words_are_found_whole_in_the_files_of_a_directory),
         CHECKED(test_interface_that_cannot_carry_a_vip_is_named),

@@ -67,14 +67,15 @@ struct advice_text advice_clear_failure(const struct snapshot *facts,
                                         const struct snapshot_check *check, const char *node);
 /* Advises the remaining steps of a migration from keepalived. */
 struct advice_text advice_migrate(const struct snapshot *facts);
-/* Returns "run 'systemctl restart vipgossipd' on NODE", or its equivalent without that unit. */
+/* These return "run 'systemctl restart vipgossipd' on NODE" and the like, or the equivalent without
+ * that unit. If `facts` is nullptr, they cover both a unit and a container, and name no node. */
 struct advice_text advice_restart(const struct snapshot *facts, const char *node);
 struct advice_text advice_start(const struct snapshot *facts, const char *node);
+struct advice_text advice_log(const struct snapshot *facts, const char *node);
 /* Advises how to get the VIPs off a node that sends but receives nothing. */
 struct advice_text advice_stop_deaf(const struct snapshot *facts, const char *node);
 /* Advises stopping the daemon so that it stays stopped after a reboot. */
 struct advice_text advice_disable(const struct snapshot *facts, const char *node);
-struct advice_text advice_log(const struct snapshot *facts, const char *node);
 /* Advises reading the log of the unit that an error message of systemctl names. */
 struct advice_text advice_unit_log(const char *error, const char *node);
 /* Advises how to put a changed configuration into effect. */
@@ -95,22 +96,10 @@ struct advice_text advice_apply_interval(const struct snapshot *facts);
 /* Returns an interval that suits the round trip, and that the configuration accepts. */
 int advice_interval_s(const struct snapshot *facts, int64_t rtt_us);
 
-/* Returns the command that deletes an address from an interface of the host. */
-struct advice_text advice_delete_address(const struct conf_address *address, const char *interface);
-/* Precedes any advice to delete another program's copy of a VIP. */
-#define ADVICE_IF_NEEDED "If this host needs the address, give the VIP an unused address; otherwise"
-
 /* The remedy if the kernel refuses rules with EPERM, although the daemon has CAP_NET_ADMIN. */
 #define ADVICE_USER_NAMESPACE                                                                    \
     "current kernels let no unprivileged container rewrite packets: use a privileged container " \
     "or a virtual machine"
-
-/* Status and doctor both report a lost default route. */
-#define ADVICE_LOST_ROUTE \
-    "has lost its default route for %s, so it may not reach clients behind a router"
-#define ADVICE_RESTORE_ROUTE                                                                   \
-    "apply the host's network configuration again: the kernel drops static routes when their " \
-    "interface goes down"
 
 /* A problem and its remedy. */
 struct diagnosis {

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """What systemd's other parts do to a VIP and to the daemon, on hosts with a systemd of their own.
 Run by `scripts/test --long systemd`."""
+import json
 import os
 import pathlib
 import re
@@ -320,6 +321,28 @@ def polkit_command():
     """What the manual has people type, for nginx.service."""
     text = (paths.ROOT / "docs" / "CONFIGURE.md").read_text()
     return re.search(r"^cat >/etc/polkit-1/.*?^END$", text, re.M | re.S).group(0)
+
+
+def test_the_doctor_learns_the_state_of_a_unit_from_systemd(make_machine, with_polkit):
+    """The unit is an instance of a template, and multi-user.target does not want it."""
+    unit = SERVICE + "[Install]\nWantedBy=graphical.target\n"
+    machine = make_machine(files={"etc/systemd/system/app@.service": unit},
+                           lower=with_polkit, vip={"service": "app@1.service"})
+    machine.run("start", "dbus")  # without it, systemd replies only to root
+    machine.call("sh", "-c", polkit_command().replace("nginx.service", "app@1.service"))
+
+    def details():
+        """What root is told, and what another user is."""
+        user = machine.call("setpriv", "--reuid=vipgossip", "--regid=vipgossip", "--clear-groups",
+                            "vipgossip", "doctor", "--json").stdout
+        return [line["detail"] for answer in (machine.ask("doctor"), json.loads(user))
+                for line in answer["checks"] if line["name"] == "units"]
+
+    for command, words in (("enable app@2", "1 unit follows a VIP"),
+                           ("enable app@1", "app@1.service is enabled"),
+                           ("mask app@1", "app@1.service is masked")):
+        machine.run(*command.split())
+        assert [words in detail for detail in details()] == [True, True], details()
 
 
 def test_a_unit_follows_the_vip_once_polkit_has_the_rule_of_the_manual(make_machine, with_polkit):

@@ -305,6 +305,21 @@ def test_no_deletion_is_advised_that_would_take_another_address_along(make_clust
     assert "ip addr del" not in line["remedy"], line
 
 
+def test_two_leftovers_in_one_network_are_deleted_one_after_the_other(make_cluster):
+    cluster = make_cluster(1)
+    node, ns = cluster["n1"], cluster.net.hosts["n1"].ns
+    addresses = ["203.0.113.1/29", "203.0.113.2/29"]
+    node.write_config(config.merge(cluster.config, {"vip": {"web": {
+        "address": addresses, "interface": "eth0"}}}))
+    ns.ip(*(f"addr add {address} dev eth0" for address in addresses))
+    for address in reversed(addresses):
+        line = doctor(node)["address"]
+        [command] = re.findall(r"'(ip addr del .*?)'", line["remedy"])
+        assert address in command and "own address" not in line["detail"], line
+        ns.run(*command.split())
+    assert_line(doctor(node)["address"], "ok", "no VIP is on this host")
+
+
 def test_the_commands_for_a_bridge_port_move_a_secondary_address_too(make_cluster):
     cluster = make_cluster(1)
     node, host = cluster["n1"], cluster.net.hosts["n1"]

@@ -72,6 +72,29 @@ static struct advice_text describe_pid(long pid)
     return pid != 0 ? advice_format("pid %ld", pid) : advice_format("outside this container");
 }
 
+/* Reports a copy of a VIP that must not be deleted, for the reason `need`. */
+static void say_needed(const struct doctor *doctor, const struct kernel_address *address,
+                       const char *need, struct doctor_line *line)
+{
+    const struct kernel_link *link = host_find_link(&doctor->host, address->ifindex);
+    const char *interface = link != nullptr ? link->name : "?";
+    const char *text = CONF_ADDRESS_STRING(&address->address);
+
+    if (leftover_why_needed(&doctor->conf, &doctor->host, address) == nullptr) {
+        /* Only other leftovers would go with it, and each has a finding of its own. */
+        doctor_say(line, DOCTOR_FAIL, "%s is on %s, added by another program: %s", text, interface,
+                   need);
+        doctor_remedy(line, "Deal with the other VIPs in its network first, then run %s again",
+                      doctor_quote(doctor, RUN_DOCTOR).text);
+        return;
+    }
+    doctor_say(line, DOCTOR_FAIL,
+               "%s is a VIP, but appears to be this host's own address on %s: %s", text, interface,
+               need);
+    doctor_advise(line, "%s; remove the address only if the host does not need it",
+                  advice_for_own_address(doctor->status).text);
+}
+
 /* Reports a VIP address on this host that vipgossip did not add. */
 static void say_foreign(const struct doctor *doctor, const struct kernel_address *address,
                         struct doctor_line *line)
@@ -105,11 +128,7 @@ static void say_foreign(const struct doctor *doctor, const struct kernel_address
                 : advice_format(", or '%s' if the address is not needed there", deletion.text)
                       .text);
     } else if (need != nullptr && daemon == nullptr) {
-        doctor_say(line, DOCTOR_FAIL,
-                   "%s is a VIP, but appears to be this host's own address on %s: %s", text,
-                   interface, need);
-        doctor_advise(line, "%s; remove the address only if the host does not need it",
-                      advice_for_own_address(doctor->status).text);
+        say_needed(doctor, address, need, line);
     } else if (daemon != nullptr) {
         doctor_say(line, DOCTOR_FAIL, "%s is on %s, probably added by %s (%s)", text, interface,
                    daemon, describe_pid(pid).text);

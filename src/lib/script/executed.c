@@ -231,6 +231,8 @@ static bool check_inline(struct search search, const char *text, const char *con
     char *buffer = malloc(strlen(text) + 1);
     const char **words = calloc(strlen(text) + count_words(parameters) + 1, sizeof(*words));
     bool is_accepted = buffer != nullptr && words != nullptr;
+    /* parse_command() takes a case pattern, or an argument within backticks, for a command. */
+    const bool may_begin_with_data = !search.is_certain_only && matches("*@(`|case * in)*", text);
 
     search.has_other_path |= matches("*PATH=*", text);
     while (is_accepted && *text != '\0') {
@@ -239,7 +241,7 @@ static bool check_inline(struct search search, const char *text, const char *con
         text = parse_command(text, parameters, buffer, words);
         if (words[0] != nullptr && find_program(words[0], program))
             is_accepted = check_command(search, program, words + 1);
-        else if (words[0] != nullptr && words[0][0] == '/')
+        else if (words[0] != nullptr && words[0][0] == '/' && !may_begin_with_data)
             is_accepted = visit_absent(search, words[0]);
         if (search.is_certain_only)
             break;

@@ -243,6 +243,8 @@ static void test_a_path_counts_even_if_it_is_no_program_yet(void **)
         {"python3.11 <folder", {"~/python3.11", "-u", "~/folder"}},
         {"sh ?missing a", {"~/sh", "-c", "~/missing || ~/a"}},
         {"sh a ?folder", {"~/sh", "-c", "~/a; ~/folder"}},
+        {"sh a", {"~/sh", "-c", "n=`~/b ~/folder | ~/a `"}},
+        {"sh a", {"~/sh", "-c", "case $1 in x|~/missing) ~/a;; ~/folder) ;; esac"}},
     };
 
     ASSERT_POSSIBLE(examples);

@@ -116,7 +116,9 @@ static void check_unit(const struct doctor *doctor, const struct service *servic
     switch (doctor_install_of(&service->unit)) {
     case INSTALL_UNKNOWN:
         doctor_say_no_systemd_reply(doctor, name, line);
-        return; /* a polkit rule may name the unit behind an alias */
+        if (has_polkit(doctor) && !has_polkit_without_rules(doctor))
+            return; /* a rule may name the unit behind an alias */
+        break;
     case INSTALL_MASKED:
         doctor_say(line, DOCTOR_FAIL, "%s is masked", name);
         doctor_remedy(line, "Run 'systemctl unmask %s'", advice_quote_unit(name).text);
@@ -186,11 +188,18 @@ static void check_standby(const struct doctor *doctor, struct services services,
                   advice_quote_unit(service->name).text);
 }
 
+static void say_count(unsigned count, struct doctor_line *line)
+{
+    doctor_say(line, DOCTOR_OK, "%u unit%s follow%s a VIP", count, doctor_plural(count),
+               count == 1 ? "s" : "");
+}
+
 /* Asks systemd about each unit once. `count` is the number of units of all VIPs. */
 static void check_services(const struct doctor *doctor, unsigned count, struct doctor_line *line)
 {
     struct services services = {.all = calloc(count, sizeof(*services.all))};
     char missing[MISSING_BYTES] = "";
+    bool has_all_replies = true;
     struct passwd user;
 
     if (services.all == nullptr) {
@@ -204,6 +213,10 @@ static void check_services(const struct doctor *doctor, unsigned count, struct d
             services.all[services.count++] =
                 (struct service){vip, name, doctor_show_unit(doctor, name)};
         }
+    for (unsigned i = 0; i < services.count; i++)
+        has_all_replies &= doctor_install_of(&services.all[i].unit) != INSTALL_UNKNOWN;
+    if (has_all_replies) /* OK would outrank the skip */
+        say_count(count, line);
     for (unsigned i = 0; i < services.count; i++)
         check_unit(doctor, &services.all[i], missing, line);
     for (unsigned i = 0; i < services.count; i++)
@@ -221,14 +234,12 @@ void doctor_units(const struct doctor *doctor, struct doctor_line *line)
 
     EACH_CONF_VIP (vip, doctor)
         count += vip->services.count;
-    doctor_say(line, DOCTOR_OK, "%u unit%s follow%s a VIP", count, doctor_plural(count),
-               count == 1 ? "s" : "");
-    if (count == 0)
-        return;
-    if (doctor_has_systemd(doctor)) {
+    if (count == 0) {
+        say_count(count, line);
+    } else if (doctor_has_systemd(doctor)) {
         check_services(doctor, count, line);
-        return;
+    } else {
+        doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which is not running here");
+        doctor_remedy(line, "Run vipgossipd on a host with systemd, or remove 'service'");
     }
-    doctor_say(line, DOCTOR_FAIL, "'service' needs systemd, which is not running here");
-    doctor_remedy(line, "Run vipgossipd on a host with systemd, or remove 'service'");
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The doctor's check of systemd units follow a VIP. */
 #include "checks/units.h"
+#include "facts/files.h"
 #include "fixture.h"
 
 #include <setjmp.h>
@@ -118,7 +119,9 @@ static void test_a_systemd_that_does_not_reply_is_no_fault_of_the_unit(void **st
 
     lay(patient, "/usr/bin/systemctl", "#!/bin/sh\nexit 1\n");
     patient->doctor.lacks_root = true;
-    expect(patient, doctor_units, DOCTOR_OK, "did not reply to a query about a.service", "sudo");
+    expect(patient, doctor_units, DOCTOR_SKIP, "did not reply to a query about a.service", "sudo");
+    assert_int_equal(unlink(doctor_locate(&patient->doctor, "/usr/lib/polkit-1/polkitd").text), 0);
+    expect(patient, doctor_units, DOCTOR_FAIL, "polkit is not installed", "apt install polkitd");
 }
 
 static void test_polkit_0_105_fails_even_with_a_rule(void **state)

@@ -85,7 +85,8 @@ void doctor_guess_deployment(struct doctor *doctor)
 {
     struct snapshot *ret = doctor->status;
 
-    ret->lacks_units = installed_lacks_units(doctor->root);
+    doctor_ask_for_unit_files(doctor);
+    ret->lacks_units = doctor->unit_file[0] == '\0' && installed_lacks_units(doctor->root);
     ret->socket = doctor->socket;
     ret->config_file = doctor->file;
     ret->environment = doctor->file == nullptr;

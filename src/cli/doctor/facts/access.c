@@ -22,28 +22,46 @@
 
 /* --- the unit --- */
 
-/* Copies the value of a setting of vipgossipd.service, or "". Of the drop-ins that have the
- * setting, the one whose name sorts last decides. */
+static bool read_from_drop_in(const struct doctor *doctor, const char *path, const char *key,
+                              char ret[static VALUE_MAX])
+{
+    char text[DOCTOR_FILE_MAX];
+
+    return doctor_read(doctor, text, sizeof(text), "%s", path) &&
+           doctor_find_value(text, key, ret, VALUE_MAX);
+}
+
+/* Without systemd's list, the drop-in whose name sorts last decides. */
+static void search_drop_ins(const struct doctor *doctor, const char *key,
+                            char ret[static VALUE_MAX])
+{
+    const char *deciding = "";
+    glob_t found = {};
+
+    (void)glob(doctor_locate(doctor, DROP_INS).text, GLOB_BRACE, nullptr, &found);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        const char *path = found.gl_pathv[i] + strlen(doctor->root);
+
+        if (strcmp(basename(path), deciding) >= 0 && read_from_drop_in(doctor, path, key, ret))
+            deciding = basename(path);
+    }
+    globfree(&found);
+}
+
+/* Copies the value of a setting of vipgossipd.service, or "". */
 static void read_setting(const struct doctor *doctor, const char *key, char ret[static VALUE_MAX])
 {
     char text[DOCTOR_FILE_MAX];
-    const char *deciding = "";
-    glob_t found = {};
+    struct unit_word path;
 
     ret[0] = '\0';
     if (doctor->status->container || !doctor_read_unit(doctor, text, sizeof(text)))
         return;
     (void)doctor_find_value(text, key, ret, VALUE_MAX);
-    (void)glob(doctor_locate(doctor, DROP_INS).text, GLOB_BRACE, nullptr, &found);
-    for (size_t i = 0; i < found.gl_pathc; i++) {
-        const char *path = found.gl_pathv[i] + strlen(doctor->root);
-
-        if (strcmp(basename(path), deciding) >= 0 &&
-            doctor_read(doctor, text, sizeof(text), "%s", path) &&
-            doctor_find_value(text, key, ret, VALUE_MAX))
-            deciding = basename(path);
-    }
-    globfree(&found);
+    if (doctor->unit_file[0] == '\0')
+        search_drop_ins(doctor, key, ret);
+    EACH_UNIT_WORD (path, doctor->drop_ins)
+        (void)read_from_drop_in(doctor, path.text, key, ret);
 }
 
 static bool has_setting(const struct doctor *doctor, const char *key)

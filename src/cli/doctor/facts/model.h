@@ -70,6 +70,9 @@ struct doctor {
     const char *source;                  /* the configuration's origin, for messages */
     const char *file;                    /* path of the configuration, nullptr: the environment */
     char daemon_file[CONF_PATH_MAX + 1]; /* the running daemon's file */
+    /* The files of vipgossipd.service according to systemd; "" if it has named none. */
+    char unit_file[CONF_PATH_MAX + 1];
+    char drop_ins[16 * CONF_PATH_MAX]; /* a list, in ascending precedence */
     const char *socket;
     /* Doctor does not run as root, so its own access and limits say nothing about the daemon's. */
     bool lacks_root;

@@ -6,13 +6,26 @@
 #include "import/daemons.h"
 #include "text/buffer.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define CHAIN_MAX 16 /* a longer chain of waiting units is not followed */
 
+void doctor_ask_for_unit_files(struct doctor *doctor)
+{
+    const struct unit unit = doctor_show_unit(doctor, UNIT_DAEMON);
+
+    (void)snprintf(doctor->unit_file, sizeof(doctor->unit_file), "%s",
+                   unit_get(&unit, "FragmentPath"));
+    (void)snprintf(doctor->drop_ins, sizeof(doctor->drop_ins), "%s",
+                   unit_get(&unit, "DropInPaths"));
+    unit_free(unit);
+}
+
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size)
 {
-    const char *path = installed_find_unit(doctor->root);
+    const char *path =
+        doctor->unit_file[0] != '\0' ? doctor->unit_file : installed_find_unit(doctor->root);
 
     text[0] = '\0';
     return path != nullptr && doctor_read(doctor, text, size, "%s", path);

@@ -6,7 +6,10 @@
 #include "shared/unit.h"
 
 bool doctor_has_systemd(const struct doctor *doctor);
-/* Reads vipgossipd.service; returns false if it is not installed. */
+/* Sets `unit_file` and `drop_ins`. */
+void doctor_ask_for_unit_files(struct doctor *doctor);
+/* Reads vipgossipd.service; returns false if it is not installed. Searches systemd's folders only
+ * if systemd has not named the file, as when it does not run. */
 bool doctor_read_unit(const struct doctor *doctor, char *text, size_t size);
 /* Asks systemd about a unit. The caller must call unit_free(). */
 struct unit doctor_show_unit(const struct doctor *doctor, const char *name);

@@ -18,6 +18,6 @@ struct links {
     struct checker_link checker;
 };
 
-/* Closes every link. Runs the loop until the control socket's clients have their replies, so close
+/* Closes these links. Runs the loop until the control socket's clients have their replies, so close
  * the loop's other handles first. `links` must stay allocated until the loop has run once more. */
 void links_close(struct links *links);

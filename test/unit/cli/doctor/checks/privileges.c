@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 /* The remedy for a daemon that could not lock its memory depends on how it is installed. */
 #include "checks/privileges.h"
+#include "facts/access.h"
 #include "fixture.h"
 #include "gather.h"
 
@@ -35,6 +36,23 @@ static void test_a_host_is_told_to_change_the_shell_or_the_unit(void **state)
     expect(patient, doctor_limits, DOCTOR_WARN, PROBLEM, "LimitMEMLOCK=32M with 'systemctl edit");
 }
 
+static void test_systemd_says_where_the_daemons_unit_is(void **state)
+{
+    struct patient *patient = *state;
+    struct passwd user;
+
+    lay(patient, "/etc/passwd", "first:x:901:901::/:/bin/false\nlast:x:902:902::/:/bin/false\n");
+    lay(patient, "/opt/vipgossipd.service", "[Service]\n");
+    lay(patient, "/opt/b.conf", "[Service]\nUser=first\n");
+    lay(patient, "/opt/a.conf", "[Service]\nUser=last\n");
+    lay_unit(patient, "vipgossipd.service",
+             "FragmentPath=/opt/vipgossipd.service\nDropInPaths=/opt/b.conf /opt/a.conf\n");
+    doctor_guess_deployment(&patient->doctor);
+    assert_false(patient->doctor.status->lacks_units);
+    assert_true(doctor_unit_user(&patient->doctor, &user));
+    assert_int_equal(user.pw_uid, 902);
+}
+
 static void test_a_container_is_told_no_limit_that_would_keep_it_from_starting(void **state)
 {
     struct patient *patient = *state;
@@ -51,6 +69,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CHECKED(test_a_locked_daemon_needs_no_remedy),
         CHECKED(test_a_host_is_told_to_change_the_shell_or_the_unit),
+        CHECKED(test_systemd_says_where_the_daemons_unit_is),
         CHECKED(test_a_container_is_told_no_limit_that_would_keep_it_from_starting),
     };
 

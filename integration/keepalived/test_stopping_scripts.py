@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """`migrate prepare` refuses scripts that stop or start keepalived. With the printed remedy, a dead
 service causes a failover after `finish`, and again after `migrate back`."""
+import json
 import re
 
 import pytest
@@ -45,14 +46,18 @@ def delete_weight(host):
     host.shell(f"sed -i '/^ *weight =/d' {RESULT}")
 
 
-def assert_fails_over_with_both_daemons(hosts):
+def problems(host):
+    return json.loads(host.shell("vipgossip status --json", (0, 1, 2)))["problem_codes"]
+
+
+def assert_fails_over_with_both_daemons(hosts, lasting_problems=()):
     hosts.migrate()
     hosts.master.shell("systemctl stop nginx")
     hosts.wait_served("n2")
     assert not any(host.runs("keepalived") for host in hosts.all)
     hosts.master.shell("systemctl start nginx")
-    hosts.cluster.wait_until(lambda: hosts.master.shell("vipgossip status", (0, 1, 2))
-                             .startswith("OK"), "n1 has recovered")
+    hosts.cluster.wait_until(lambda: problems(hosts.master) == list(lasting_problems),
+                             "n1 has recovered")
     hosts.master.shell("vipgossip take")
     hosts.wait_served("n1")
     hosts.roll_back()
@@ -85,8 +90,8 @@ def test_a_check_that_stops_keepalived_may_have_no_weight(hosts, weight, more):
 @pytest.mark.parametrize("more", ("", "notify_master /bin/true"), ids=("plain", "scripted"))
 def test_the_masters_weight_moves_the_vip_to_a_backup_whose_check_stops_keepalived(hosts, more):
     start(hosts, ["pidof nginx", FAILS], "weight -100", more)
-    delete_weight(hosts.backup)
-    assert_fails_over_with_both_daemons(hosts)
+    delete_weight(hosts.backup)  # but not on the master, as the remedy goes on to advise
+    assert_fails_over_with_both_daemons(hosts, ["checks_differ"])
 
 
 @PREEMPTS

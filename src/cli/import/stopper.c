@@ -58,7 +58,7 @@ static bool accept_check(const struct conf *conf, const struct conf_check *check
                        "check %s: %s stops keepalived, but the check has a weight. After the "
                        "migration, its failure would only lower the priority.\n"
                        "Keep that command, and delete the check's weight from " CONF_FILE_DEFAULT
-                       ". If vipgossipd runs, reload it.",
+                       ", on every host. If vipgossipd runs, reload it.",
                        check->name, place_of(&found.any));
     return ret;
 }

@@ -237,12 +237,13 @@ static void judge_checks(const struct view *view, const struct snapshot_vip *vip
     problems_add(view, WARNING("checks_differ"),
                  "the service of VIP %s is checked on %s, but not on %s", vip->name, checked,
                  unchecked.text);
-    problems_remedy(view,
-                    "add a check to %s on %s; if only %s needs its checks, give them "
-                    "a " SETTING("weight")
-                    ". Then %s",
-                    advice_configuration(view->facts), unchecked.text, checked,
-                    advice_apply(view->facts, ADVICE_EACH).text);
+    problems_remedy(
+        view,
+        "add a check without a weight to %s on %s; if only %s needs its checks, give them "
+        "a " SETTING("weight")
+        ". Then %s",
+        advice_configuration(view->facts), unchecked.text, checked,
+        advice_apply(view->facts, ADVICE_EACH).text);
 }
 
 /* The remedy names no node to demote: after a reboot, the holder may be the one with old data. */

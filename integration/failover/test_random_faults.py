@@ -18,9 +18,10 @@ FAULTS_MAX = 4
 LEAVING = 0.15                # of the episodes begin with other voters
 STABLE_SECONDS = 40
 SPARED = "n3"
-# AddressSanitizer keeps what is freed until it has a megabyte of it, which looks like growth for
-# as long as that takes. Not where memory is measured; the other nodes find what is used after that.
-KEEPS_NOTHING = "quarantine_size_mb=0:thread_local_quarantine_size_kb=0"
+# AddressSanitizer keeps freed memory and the frames of returned functions for a while, which looks
+# like growth. The measured node keeps neither; the other nodes find a use of them.
+KEEPS_NOTHING = ("quarantine_size_mb=0:thread_local_quarantine_size_kb=0"
+                 ":detect_stack_use_after_return=0")
 ETH0 = {"interface": "eth0", "preempt": True}  # the hook would end failback
 VIPS = {
     "web": {"address": ["10.77.0.100"], **ETH0},

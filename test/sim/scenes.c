@@ -48,8 +48,9 @@ void swarm_configure(void *arg, uint8_t self, struct core_config *ret)
                                              .weight = judge->weight_of_check,
                                              .is_general = judge->weight_of_check != 0,
                                              .vips = 1};
-        /* The judge does not model how a weighted check with an id ends a delay [SPEC R53]. */
-        ret->checks[0].id = judge->weight_of_check == 0 ? 1 : ID_NONE;
+        /* The judge does not model how a weighted check with an id ends a delay [SPEC R53]. A
+         * VIP that stays has no delay, and moves by that id. */
+        ret->checks[0].id = judge->weight_of_check == 0 || judge->stays ? 1 : ID_NONE;
     }
 }
 

@@ -9,7 +9,7 @@ import threading
 import pytest
 
 from lab import answering, timing
-from lab.tls import certificate, serve_tls
+from lab.tls import certificate, serve_tls, wrap_connections
 
 FAST = {"interval": "100ms", "timeout": "2s", "rise": 1, "fall": 1}
 A, AAAA = 1, 28
@@ -92,7 +92,7 @@ def test_https_with_a_private_ca_and_a_client_certificate(make_cluster):
     context.verify_mode = ssl.CERT_REQUIRED
     web = answering.Answering(8443, {"/": (200, {}, b"")}, ns=cluster.net.hosts["n1"].ns)
     cluster.closers.append(web.close)
-    web.server.socket = context.wrap_socket(web.server.socket, server_side=True)
+    wrap_connections(web, context)
     base = {"http": "https://127.0.0.1:8443/", "interval": "1s", "role": True}
     known = {**base, "cert_file": client[0], "cert_key_file": client[1]}
     found = expect(cluster, {

@@ -7,6 +7,7 @@ import subprocess
 import pytest
 
 from lab import answering, mock_docker, timing
+from lab.tls import wrap_connections
 
 FAST = {"interval": "100ms", "timeout": "400ms", "rise": 1, "fall": 1}
 
@@ -225,7 +226,7 @@ def test_https_wants_a_certificate_that_the_host_trusts(make_cluster, serve):
     context.load_cert_chain(certificate, key)
     one = serve(answering.Answering, 8443, {"/health": (200, {}, b"fine")},
                 ns=cluster.net.hosts["n1"].ns)
-    one.server.socket = context.wrap_socket(one.server.socket, server_side=True)
+    wrap_connections(one, context)
     node.write_config({**cluster.config, "check": {"web": {
         **FAST, "timeout": "2s", "http": "https://127.0.0.1:8443/health", "contains": "fine"}}})
     cluster.start()

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Certificates, and servers that present them."""
 import pathlib
+import socket
 import ssl
 import subprocess
 
@@ -22,8 +23,20 @@ def certificate(directory: pathlib.Path, name: str, valid_for: str = "IP:127.0.0
     return str(file), str(key)
 
 
+def wrap_connections(web: answering.Answering, context: ssl.SSLContext) -> None:
+    """Makes a running server speak TLS. Wrapping its listening socket instead would briefly
+    invalidate that socket, which ends a thread that is just starting."""
+    accept = web.server.get_request
+
+    def accept_with_tls() -> tuple[socket.socket, object]:
+        connection, address = accept()
+        return context.wrap_socket(connection, server_side=True), address
+
+    web.server.get_request = accept_with_tls
+
+
 def serve_tls(web: answering.Answering, files: tuple[str, str]) -> None:
     """Turns an HTTP server into an HTTPS server with this certificate and key."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(*files)
-    web.server.socket = context.wrap_socket(web.server.socket, server_side=True)
+    wrap_connections(web, context)

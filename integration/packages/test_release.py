@@ -243,7 +243,8 @@ def install_and_fail_over(site):
     site.start("open.conf")
     assert_sandboxed(site)
     if not isinstance(site.way, ways.Image):
-        assert site.sh("stat -c %G:%a /etc/vipgossip/vipgossip.conf").strip() == "vipgossip:640"
+        group = "root" if isinstance(site.host, hosts.Musl) else "vipgossip"  # it has no adduser
+        assert site.sh("stat -c %G:%a /etc/vipgossip/vipgossip.conf").strip() == f"{group}:640"
     assert site.way.run(f"{site.way.prefix}/share/vipgossip/hooks/webhook")[0] == 2, "its usage"
     assert site.way.run(f"{site.way.prefix}/libexec/vipgossip/vipgossip-webhook")[0] == 2, "loads"
     assert "history" in site.sh("vipgossip-sim --seed 7 --runs 1 --hours 0.001 --cheap-signatures")

@@ -177,6 +177,9 @@ def test_a_daemon_that_root_starts_makes_its_file_private_except_in_a_container(
     for variables, mode in ((["container=oci"], 0o644), ([], 0o640)):
         assert one.call("env", "-i", *variables, "/usr/local/sbin/vipgossipd").returncode == 2
         assert file.stat().st_mode & 0o777 == mode
+    one.call("sh", "-ec", "sed -i /^vipgossip:/d /etc/passwd; chmod 644 /etc/vipgossip/*.conf")
+    assert one.call("env", "-i", "/usr/local/sbin/vipgossipd").returncode == 2
+    assert (file.stat().st_gid, file.stat().st_mode & 0o777) == (0, 0o640), "without its user"
 
 
 @pytest.mark.root("boot systemd")

@@ -14,18 +14,23 @@ struct access {
     mode_t mode;
 };
 
-/* Returns the access that a file or directory should have. */
+/* Returns the access that a file or directory should have. `user` is nullptr on a host without the
+ * daemon's user, where the daemon stays root. */
 typedef struct access access_rule(const struct stat *status, const struct passwd *user);
 
 static struct access choose_for_file(const struct stat *status, const struct passwd *user)
 {
-    return (struct access){user->pw_gid, (status->st_mode & S_IRWXU) | S_IRGRP};
+    const gid_t group = user != nullptr ? user->pw_gid : 0;
+
+    return (struct access){group, (status->st_mode & S_IRWXU) | S_IRGRP};
 }
 
 static struct access choose_for_directory(const struct stat *status, const struct passwd *user)
 {
     const mode_t mode = status->st_mode & ALLPERMS & ~(mode_t)(S_IWGRP | S_IWOTH);
 
+    if (user == nullptr)
+        return (struct access){status->st_gid, mode};
     if (privilege_is_member(user, status->st_gid, false))
         return (struct access){status->st_gid, mode | S_IXGRP};
     if ((mode & S_IXOTH) != 0)
@@ -38,8 +43,7 @@ static void change(const char *path, int fd, const struct stat *status, struct a
     if (status->st_gid == wanted.group && (status->st_mode & ALLPERMS) == wanted.mode)
         return;
     if (fchown(fd, (uid_t)-1, wanted.group) == 0 && fchmod(fd, wanted.mode) == 0)
-        log_notice("%s now has mode %04o, and user " PRIVILEGE_USER " has access", path,
-                   (unsigned)wanted.mode);
+        log_notice("%s now has mode %04o, and the daemon has access", path, (unsigned)wanted.mode);
     else
         log_warning("cannot set the group of %s and its mode %04o: %s", path, (unsigned)wanted.mode,
                     strerror(errno));
@@ -48,7 +52,7 @@ static void change(const char *path, int fd, const struct stat *status, struct a
 static void apply(const char *path, mode_t type, access_rule *choose)
 {
     const struct passwd *user = getpwnam(PRIVILEGE_USER);
-    const int fd = user != nullptr ? open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1;
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     struct stat status;
 
     if (fd < 0)

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: MIT
 /*
  * permissions: keeps the configuration private to its owner and the daemon's group. Any line of it,
- * even a comment, may contain a password. Both functions need root, do nothing on a host without
- * the daemon's user, and only log a failure.
+ * even a comment, may contain a password. Both functions need root, and only log a failure.
  */
 #pragma once
 

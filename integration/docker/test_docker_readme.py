@@ -221,7 +221,7 @@ def test_a_clone_is_enough_for_a_swarm(site):
     for host in site.nodes:
         host.sh("rm -r release")
     chroot.copy_tree(manager.root() / "root/release")
-    base = subprocess.run(["tar", "-C", roots.debian(roots.group("image")), "-c", "."],
+    base = subprocess.run(["tar", "-C", roots.release(roots.SUITE, "image"), "-c", "."],
                           stdout=subprocess.PIPE, timeout=600, check=True)
     manager.sh("docker import - debian:bookworm-slim", base.stdout)
     build, enter = pages.block("README.md", "docker build").splitlines(True)

@@ -82,6 +82,7 @@ foreach(library core engine keeper)
   add_test(NAME ${library}_parts COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/parts.py
     ${CMAKE_C_COMPILER} $<TARGET_PROPERTY:vg_${library},SOURCE_DIR>
     "$<TARGET_PROPERTY:vg_${library},INCLUDE_DIRECTORIES>" COMMAND_EXPAND_LISTS)
+  vg_strict_only(${library}_parts)
 endforeach()
 set_tests_properties(tidy PROPERTIES LABELS lint)
 if(CMAKE_C_COMPILER_ID MATCHES "Clang")

@@ -20,6 +20,7 @@ add_test(NAME tool_import_json
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_json.py ${CMAKE_BINARY_DIR})
 add_test(NAME tool_import_limits
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_limits.py ${CMAKE_BINARY_DIR})
+vg_strict_only(tool_import_limits)
 add_test(NAME tool_import_timers
   COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/import_timers.py ${CMAKE_BINARY_DIR})
 if(TARGET PkgConfig::YAML)

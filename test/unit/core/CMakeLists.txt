@@ -52,7 +52,8 @@ else()
   vg_units(membership/gossip_bridge.c LINK cheap_hash vg_cluster)
   vg_strict_only(core_gossip_bridge)
 endif()
-vg_strict_only(core_chaos core_spread core_start_rejoin)
+vg_strict_only(core_chaos core_electorate_faults core_reconfigure_orders core_recovery
+  core_recovery_random core_spread core_start_rejoin)
 
 vg_layers(core.c)
 if(NOT VG_ASAN AND NOT VG_COVERAGE)

@@ -84,10 +84,11 @@ class Judge:
         """Judges up to now; everything has to be well at this moment."""
         now = time.monotonic_ns()
         for name, vip in self.cluster.config["vip"].items():
-            rule = rule_of(vip)
+            rule, first_ns = rule_of(vip), now
             for start, end, holders in self.levels(vip["address"][0]):
                 if len(holders) > 1:
-                    self.two(name, (start, end, holders), rule)
+                    first_ns = min(first_ns, start)
+                    self.two(name, (start, end, holders), rule, first_ns)
                 elif not holders:
                     self.nobody(name, (start, end), rule)
         self.since_ns = now
@@ -139,7 +140,8 @@ class Judge:
                 for at, _ in self.spans_of(("kill engine", "freeze engine"), {node}, 0)
                 if start <= at < end]
 
-    def two(self, name, span, rule):
+    def two(self, name, span, rule, first_ns):
+        """`first_ns` is when the VIP first had two holders. The other one may change later."""
         start, end, holders = span
         self.dual_ms[name] = self.dual_ms.get(name, 0) + (end - start) / NS_PER_MS
         if rule == HARD:
@@ -150,7 +152,7 @@ class Judge:
             late_ms = self.late_ms(start, end)
         else:
             excuses = list(self.spans_left_behind(OF_BOTH, holders, KERNEL_NS))
-            excuses += self.spans_of_sole(holders, start)
+            excuses += self.spans_of_sole(holders, first_ns)
             excuses += self.spans_of_both_in_turn(holders)
             left_ms = spans_ms(minus(self.faults.settled(start, end, PATIENCE_NS), excuses))
             froze = any(at <= start < until for at, until

@@ -126,6 +126,13 @@ def test_each_excuse_for_two_holders_needs_its_cause_and_ends(cut, deeds, second
     assert breaches(2.1, node="n3")
 
 
+def test_a_sole_holders_address_is_still_excused_after_the_other_side_has_moved_the_vip():
+    past = Past(web={"n1": [(0, 15)], "n3": [(9.5, 11.1)], "n2": [(12.5, 60)]})
+    assert not past.judged(cut=(9, 11), deeds=[(10.5, "kill keeper", "n1")]).breaches
+    assert past.judged(cut=(9, 11), deeds=[(10.5, "kill keeper", "n3")]).breaches
+    assert past.judged(cut=(9, 11), deeds=[(12.1, "kill keeper", "n1")]).breaches
+
+
 def test_a_frozen_keeper_excuses_two_holders_in_mode_quorum_only_until_it_resumes():
     past, frozen = Past(vote=overlap(2, start=10)), (9.5, "freeze keeper", "n1")
     assert not past.judged(deeds=[frozen]).breaches

@@ -63,6 +63,27 @@ def test_status_is_not_ok_once_the_address_of_a_frozen_keeper_has_expired(make_c
 
 
 @timing.sensitive()
+def test_a_holder_whose_keeper_resumes_after_the_expiry_is_the_only_claimant(make_cluster):
+    """With a second VIP and a recent move, a probe is pending, so the keeper counts as stalled."""
+    cluster = make_cluster(3, vip={"web": {}, "db": {"address": ["10.77.0.101"], "mode": "quorum"}})
+    cluster.start()
+    cluster.settle("n1")
+    for command, holder in ("drain", "n2"), ("undrain", "n1"):
+        cluster["n1"].tool(command)
+        cluster.wait_holder(holder)
+    keeper = [cluster["n1"].keeper_pid()]
+    cluster.quiet(0.4, lambda: cluster.holders() == {"n1"})
+    claim = "vip web: standby -> claiming"
+    claims = cluster["n2"].log_text().count(claim)
+    network.kill(keeper, signal.SIGSTOP)
+    cluster.wait_until(lambda: "has not renewed" in cluster["n1"].log_text(), "the VIP expires")
+    time.sleep(0.45)
+    network.kill(keeper, signal.SIGCONT)
+    cluster.settle("n1")
+    assert cluster["n2"].log_text().count(claim) == claims
+
+
+@timing.sensitive()
 def test_an_interface_that_cannot_send_delays_no_vip_of_another(make_cluster):
     cluster = make_cluster(2, vip={"web": {}, "back": {"address": ["10.88.0.100"]}})
     for number in 1, 2:

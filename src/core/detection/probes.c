@@ -70,6 +70,16 @@ void probes_on_synced(struct core *core)
             advance(core, vip, purpose);
 }
 
+/* A keeper that resumes confirms a removal before the sync. If this node were not ready in between,
+ * a peer would claim the VIP just as this node does. */
+void probes_on_address(struct core *core, const struct event *event)
+{
+    if (event->address.change == ADDRESS_REMOVED) {
+        core->probes.is_keeper_stalled = false;
+        core->probes.sync_began = core->now;
+    }
+}
+
 /* The keeper gets as long for a sync as for adding an address [SPEC R69]. */
 static struct mono sync_expires(const struct core *core)
 {

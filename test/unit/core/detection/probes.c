@@ -101,6 +101,23 @@ static void test_a_node_is_not_ready_while_its_keeper_stalls(void **)
     free(core);
 }
 
+/* A record that said otherwise would make a peer claim the VIP, just before this node does. */
+static void test_a_holder_stays_ready_when_its_keeper_resumes_with_a_removal(void **)
+{
+    struct core *core = new_core();
+    step(core, 0, own_link);
+    kernel_says(core, ADDRESS_ADDED, 0);
+    step(core, 0, foreign_frame);
+    stall_keeper();
+    run(core, 20 * NS_PER_S);
+    assert_true(core->probes.is_keeper_stalled);
+    kernel_says(core, ADDRESS_LOST_DEADLINE, 0);
+    kernel_says(core, ADDRESS_REMOVED, 0);
+    run(core, T_NS);
+    assert_int_equal(core_record(core)->vips[0].ready, VIP_READY_YES);
+    free(core);
+}
+
 static void test_a_foreign_host_does_not_seem_gone_while_the_keeper_stalls(void **)
 {
     struct core *core = new_core();
@@ -206,6 +223,7 @@ int main(void)
         cmocka_unit_test(test_a_stall_after_a_foreign_release_lets_no_claim_through),
         cmocka_unit_test(test_a_fault_lasts_while_the_keeper_stalls_and_wakes_no_timer),
         cmocka_unit_test(test_a_node_is_not_ready_while_its_keeper_stalls),
+        cmocka_unit_test(test_a_holder_stays_ready_when_its_keeper_resumes_with_a_removal),
         cmocka_unit_test(test_a_foreign_host_does_not_seem_gone_while_the_keeper_stalls),
         cmocka_unit_test(test_new_addresses_are_not_announced_before_the_keeper_has_probed_them),
         cmocka_unit_test(test_answered_verifications_need_no_sync),

@@ -77,7 +77,8 @@ class System(chroot.Chroot):
                 contextlib.closing(engine.Engine(net.hosts["n1"])) as docker:
             docker.start()
             docker.import_root(frame, "frame")
-            volumes = [f"--volume={self.root}/{name}:/{name}" for name in ("usr", "var", "home")]
+            volumes = [f"--volume={self.root}/{name}:/{name}"
+                       for name in ("usr", "opt", "var", "home")]
             return self.run([engine.DOCKER, "-H", f"unix://{docker.socket}", "run", "--rm",
                              *volumes, "frame"], line)
 

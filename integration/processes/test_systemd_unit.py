@@ -177,9 +177,12 @@ def test_a_daemon_that_root_starts_makes_its_file_private_except_in_a_container(
     for variables, mode in ((["container=oci"], 0o644), ([], 0o640)):
         assert one.call("env", "-i", *variables, "/usr/local/sbin/vipgossipd").returncode == 2
         assert file.stat().st_mode & 0o777 == mode
-    one.call("sh", "-ec", "sed -i /^vipgossip:/d /etc/passwd; chmod 644 /etc/vipgossip/*.conf")
-    assert one.call("env", "-i", "/usr/local/sbin/vipgossipd").returncode == 2
-    assert (file.stat().st_gid, file.stat().st_mode & 0o777) == (0, 0o640), "without its user"
+    one.call("sed", "-i", "/^vipgossip:/d", "/etc/passwd")
+    group = file.stat().st_gid
+    for mode, expected in ((0o640, (group, 0o640)), (0o600, (group, 0o600)), (0o644, (0, 0o640))):
+        one.call("chmod", f"{mode:o}", "/etc/vipgossip/vipgossip.conf")
+        assert one.call("env", "-i", "/usr/local/sbin/vipgossipd").returncode == 2
+        assert (file.stat().st_gid, file.stat().st_mode & 0o777) == expected, "without its user"
 
 
 @pytest.mark.root("boot systemd")

@@ -22,6 +22,8 @@ static struct access choose_for_file(const struct stat *status, const struct pas
 {
     const gid_t group = user != nullptr ? user->pw_gid : 0;
 
+    if (user == nullptr && (status->st_mode & S_IRWXO) == 0)
+        return (struct access){status->st_gid, status->st_mode & ALLPERMS};
     return (struct access){group, (status->st_mode & S_IRWXU) | S_IRGRP};
 }
 

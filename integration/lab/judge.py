@@ -84,11 +84,11 @@ class Judge:
         """Judges up to now; everything has to be well at this moment."""
         now = time.monotonic_ns()
         for name, vip in self.cluster.config["vip"].items():
-            rule, first_ns = rule_of(vip), now
+            rule, overlaps = rule_of(vip), []
             for start, end, holders in self.levels(vip["address"][0]):
                 if len(holders) > 1:
-                    first_ns = min(first_ns, start)
-                    self.two(name, (start, end, holders), rule, first_ns)
+                    overlaps.append((start, end, holders))
+                    self.two(name, overlaps, rule)
                 elif not holders:
                     self.nobody(name, (start, end), rule)
         self.since_ns = now
@@ -127,11 +127,14 @@ class Judge:
             for start, end in self.spans_of(kinds, {node}, length_ns):
                 yield start, min([end, *(limit for at, limit in limits if at > start)])
 
-    def spans_of_sole(self, holders, since_ns):
+    def spans_of_sole(self, holders, overlaps):
         """A holder that was cut off is a sole holder, whose address lasts longer [SPEC S3].
-        Without its keeper, it cannot remove the address when the network heals."""
-        return [(start, end) for start, end in self.spans_left_behind(OF_KEEPER, holders, SOLE_NS)
-                if start > since_ns and not any(self.faults.settled(start - 1, start, PATIENCE_NS))]
+        Without its keeper, it cannot remove the address when the network heals. The other holder
+        may have changed by then."""
+        return [(start, end) for node in holders
+                for start, end in self.spans_left_behind(OF_KEEPER, {node}, SOLE_NS)
+                if any(since < start < until and node in nodes for since, until, nodes in overlaps)
+                and not any(self.faults.settled(start - 1, start, PATIENCE_NS))]
 
     def spans_of_both_in_turn(self, holders):
         """An engine that fails after its keeper leaves the address behind, as in "kill both"."""
@@ -140,8 +143,9 @@ class Judge:
                 for at, _ in self.spans_of(("kill engine", "freeze engine"), {node}, 0)
                 if start <= at < end]
 
-    def two(self, name, span, rule, first_ns):
-        """`first_ns` is when the VIP first had two holders. The other one may change later."""
+    def two(self, name, overlaps, rule):
+        """Judges the last of the overlaps."""
+        span = overlaps[-1]
         start, end, holders = span
         self.dual_ms[name] = self.dual_ms.get(name, 0) + (end - start) / NS_PER_MS
         if rule == HARD:
@@ -152,7 +156,7 @@ class Judge:
             late_ms = self.late_ms(start, end)
         else:
             excuses = list(self.spans_left_behind(OF_BOTH, holders, KERNEL_NS))
-            excuses += self.spans_of_sole(holders, first_ns)
+            excuses += self.spans_of_sole(holders, overlaps)
             excuses += self.spans_of_both_in_turn(holders)
             left_ms = spans_ms(minus(self.faults.settled(start, end, PATIENCE_NS), excuses))
             froze = any(at <= start < until for at, until

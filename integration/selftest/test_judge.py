@@ -131,6 +131,8 @@ def test_a_sole_holders_address_is_still_excused_after_the_other_side_has_moved_
     assert not past.judged(cut=(9, 11), deeds=[(10.5, "kill keeper", "n1")]).breaches
     assert past.judged(cut=(9, 11), deeds=[(10.5, "kill keeper", "n3")]).breaches
     assert past.judged(cut=(9, 11), deeds=[(12.1, "kill keeper", "n1")]).breaches
+    past = Past(web={"n1": [(0, 15)], "n3": [(2, 2.001)], "n2": [(12.5, 60)]})
+    assert past.judged(cut=(9, 11), deeds=[(10.5, "kill keeper", "n1")]).breaches
 
 
 def test_a_frozen_keeper_excuses_two_holders_in_mode_quorum_only_until_it_resumes():

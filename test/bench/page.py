@@ -174,8 +174,7 @@ SECTIONS = [
       for nodes in (3, 64)]),
     ("Forwarded connections",
      "After a planned move, the new holder [forwards existing TCP connections](../CONNECTIONS.md) "
-     "to the old one. The cost in throughput and connection rate is smaller than the variation "
-     "between rounds.",
+     "to the old one. These figures vary widely between runs.",
      [("Round trip, direct", "connections", "answer_us_direct", "µs"),
       ("Round trip, forwarded", "connections", "answer_us_passed_on", "µs"),
       ("Throughput, direct", "connections", "sent_mb_per_s_direct", "MiB/s"),

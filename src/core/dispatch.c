@@ -140,7 +140,6 @@ void dispatch_event(struct core *core, const struct event *event)
         receive_message(core, event->message);
         break;
     case EVENT_ADDRESS:
-        probes_on_address(core, event);
         address_handle_report(core, event);
         break;
     case EVENT_PRESERVED:

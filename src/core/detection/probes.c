@@ -72,12 +72,10 @@ void probes_on_synced(struct core *core)
 
 /* A keeper that resumes confirms a removal before the sync. If this node were not ready in between,
  * a peer would claim the VIP just as this node does. */
-void probes_on_address(struct core *core, const struct event *event)
+void probes_on_removed(struct core *core)
 {
-    if (event->address.change == ADDRESS_REMOVED) {
-        core->probes.is_keeper_stalled = false;
-        core->probes.sync_began = core->now;
-    }
+    core->probes.is_keeper_stalled = false;
+    core->probes.sync_began = core->now;
 }
 
 /* The keeper gets as long for a sync as for adding an address [SPEC R69]. */

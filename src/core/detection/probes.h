@@ -17,8 +17,8 @@ struct mono probes_wait_ends(const struct core *core, uint8_t vip, enum probe_pu
 
 /* Handles EVENT_SYNCED. */
 void probes_on_synced(struct core *core);
-/* Handles EVENT_ADDRESS. */
-void probes_on_address(struct core *core, const struct event *event);
+/* Notes that the keeper has confirmed a removal, and so runs. */
+void probes_on_removed(struct core *core);
 /* Notices a stalled keeper. Call it only on a timer, when the keeper's messages have been read. */
 void probes_timer(struct core *core);
 /* Sends ACTION_SYNC if a probe needs it. Runs after all modules that request probes. */

@@ -5,6 +5,7 @@
  */
 #include "base/outbox.h"
 #include "base/timing.h"
+#include "detection/probes.h"
 #include "holding/arbiter.h"
 #include "holding/split_brain.h"
 #include "holding/start.h"
@@ -187,6 +188,7 @@ void address_handle_report(struct core *core, const struct event *event)
         handle_added(core, vip);
         break;
     case ADDRESS_REMOVED:
+        probes_on_removed(core);
         handle_removed(core, vip);
         break;
     case ADDRESS_ADD_FAILED:

@@ -677,12 +677,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
         world = calloc(1, sizeof(*world));
         core = malloc(core_size());
         MUST(world != nullptr && core != nullptr);
-        world->guard.core = core;
     }
-    world->input = (struct input){bytes, length};
+    *world = (struct world){.input = {bytes, length}, .guard.core = core};
     world->now.ns = world->raw.ns = NS_PER_S;
-    world->probe = 0;
-    world->reloads = false;
     draw_config(&world->input, &world->config);
     for (uint8_t node = 0; node < NODES; node++)
         world->peers[node] = (struct peer){.seq = 1, .incarnation = 1};

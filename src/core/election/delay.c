@@ -170,6 +170,7 @@ static struct mono joint_start_ends(const struct core *core, uint8_t vip)
     EACH_BIT (node, members_live_peers(core) & core->config.vips[vip].candidates) {
         const struct record_vip *entry = members_entry(core, node, vip);
         if (entry != nullptr && entry->priority > core->draft.vips[vip].priority &&
+            entry->state != VIP_FAULT && !entry_has_contact(entry, CONTACT_CUT_OFF) &&
             core->members[node].record.failed_check == ID_NONE &&
             election_tier(core, vip, node) != TIER_DRAINED)
             return ends;

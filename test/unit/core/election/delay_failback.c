@@ -3,6 +3,8 @@
 #include "cluster_private.h"
 #include "core_steer.h"
 
+#include <errno.h>
+
 enum {
     A,
     B,
@@ -222,6 +224,18 @@ static void test_a_joint_start_waits_only_briefly(void **)
     assert_holder(B);
 }
 
+/* As in seed 1799460620376. */
+static void test_a_node_that_starts_does_not_wait_for_a_preferred_one_in_fault(void **)
+{
+    cluster = cluster_new(&config);
+    cluster_refuse(cluster, A, EPERM);
+    start_node(A);
+    run(5);
+    start_node(B);
+    run(1);
+    assert_holder(B);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -237,6 +251,7 @@ int main(void)
         TEST(test_a_take_ends_when_the_vip_is_lost),
         TEST(test_the_preferred_node_wins_a_joint_start_with_slower_checks),
         TEST(test_a_joint_start_waits_only_briefly),
+        TEST(test_a_node_that_starts_does_not_wait_for_a_preferred_one_in_fault),
     };
 
     return cmocka_run_group_tests(tests, nullptr, nullptr);

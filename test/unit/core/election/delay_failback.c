@@ -228,8 +228,8 @@ static void test_a_joint_start_waits_only_briefly(void **)
 static void test_a_node_that_starts_does_not_wait_for_a_preferred_one_in_fault(void **)
 {
     cluster = cluster_new(&config);
-    cluster_refuse(cluster, A, EPERM);
     start_node(A);
+    cluster_refuse(cluster, A, EPERM);
     run(5);
     start_node(B);
     run(1);

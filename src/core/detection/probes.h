@@ -17,7 +17,7 @@ struct mono probes_wait_ends(const struct core *core, uint8_t vip, enum probe_pu
 
 /* Handles EVENT_SYNCED. */
 void probes_on_synced(struct core *core);
-/* Notes that the keeper has confirmed a removal, and so runs. */
+/* Notes a confirmed removal, which shows that the keeper is running. */
 void probes_on_removed(struct core *core);
 /* Notices a stalled keeper. Call it only on a timer, when the keeper's messages have been read. */
 void probes_timer(struct core *core);

@@ -116,17 +116,6 @@ def test_a_package_with_its_own_libraries(fleet, tree, tmp_path, monkeypatch, ki
                                    vipgossip_release=str(tmp_path / "release"))
 
 
-def test_an_installed_program_without_the_answer_is_not_asked(fleet, tree):
-    installed = fleet.hosts["n1"].path("usr/local/bin/vipgossip")
-    installed.write_text('#!/bin/sh\necho "Usage: vipgossip import [FILE...]"\n')
-    installed.chmod(0o755)
-    try:
-        assert_refused_without_a_trace(fleet, vipgossip_deb=str(pack(tree, "vipgossip")),
-                                       vipgossip_prefix="/usr/local")
-    finally:
-        installed.unlink()
-
-
 def test_a_build_on_the_host_is_not_installed_before_a_refusal(fleet, tree):
     """The source stands in for vipgossip's, and brings a cmake that only copies the command."""
     for name in "CMakeLists.txt", "LICENSE", "docs", "vipgossip.conf.example":

@@ -31,7 +31,7 @@ def paste_block(host):
 
 
 def forget_order(host):
-    """Leaves the host as an earlier release has migrated it."""
+    """Leaves the host as if it had been migrated by hand."""
     host.shell(f"systemctl disable vipgossip-boot-order && rm {ORDER} && systemctl daemon-reload")
 
 
@@ -142,20 +142,16 @@ def test_prepare_warns_of_a_startup_delay_that_nothing_covers(make_hosts):
 
 
 @pytest.mark.two_holders("the kernel of a host without power")
-@pytest.mark.parametrize("wait", ("gate.service", "startup delay"))
-def test_doctor_names_the_way_out_of_a_stalled_boot_once_the_peer_is_dead(make_hosts, wait):
+def test_doctor_names_the_way_out_of_a_stalled_boot_once_the_peer_is_dead(make_hosts):
     hosts = make_hosts()
     host = hosts.master
     migrate(hosts, "migrate", {f"{UNITS}/gate.service": GATE + ENABLED,
-                               **drop_in("keepalived.service", "After=gate.service")},
-            "gate" if wait == "gate.service" else "")
-    if wait == "startup delay":  # as an earlier import wrote it
-        host.shell(f"sed -i 's,/bin/true,/bin/sleep 600,' {ORDER}")
+                               **drop_in("keepalived.service", "After=gate.service")}, "gate")
     boot_until_the_gate(host)
     hosts.wait_served("n2")
     hosts.cluster.wait_until(lambda: host.runs("dbus"), "n1 is up")
     line = host.doctor("daemon")
-    assert wait in line["detail"] and "systemctl stop" not in line["remedy"], line
+    assert "gate.service" in line["detail"] and "systemctl stop" not in line["remedy"], line
     hosts.backup.cut_power()
     host.shell(re.search(r"end the wait with '(.*?)'", host.doctor("daemon")["remedy"])[1])
     hosts.wait_served("n1")

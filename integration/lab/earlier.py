@@ -97,9 +97,7 @@ def build(source, kept, is_optimized):
         header.write(f"/* {commit()} */\n")
     run("cmake", "-S", source, "-B", made, *(["-G", "Ninja"] if shutil.which("ninja") else []),
         f"-DCMAKE_BUILD_TYPE={'RelWithDebInfo' if is_optimized else 'Debug'}",
-        "-DCMAKE_C_FLAGS_DEBUG=-O0 -DNDEBUG", "-DVG_TESTS=OFF",
-        # The programs also run in this tree's image, which lacks the libraries that they never use.
-        "-DCMAKE_EXE_LINKER_FLAGS=-Wl,--as-needed")
+        "-DCMAKE_C_FLAGS_DEBUG=-O0 -DNDEBUG", "-DVG_TESTS=OFF")
     run("cmake", "--build", made, "--target", *(pathlib.Path(name).name for name in PROGRAMS))
     for name in PROGRAMS:
         (kept / name).parent.mkdir(parents=True, exist_ok=True)

@@ -390,15 +390,6 @@ def test_quotes_from_a_check_are_no_command(make_cluster, serve, browser, comman
 
 
 @timing.sensitive()
-def test_a_status_without_parts_is_all_text(three, page):
-    """An open page gets that after its server has gone back to release 1.7.0."""
-    three["n3"].kill()
-    page.wait_text("#problems", "nothing listens")
-    assert "run 'vipgossip doctor' on n3" in page.run(
-        "delete facts.problem_parts; show(); return at('problems').innerText")
-
-
-@timing.sensitive()
 def test_a_short_list_opens_by_keyboard_and_by_touch(make_cluster, serve, browser):
     vips = {f"v{i}": {"address": [f"10.77.0.{110 + i}"]} for i in range(5)}
     vips["web"] = {"address": [f"10.77.0.{100 + i}" for i in range(6)]}

@@ -195,6 +195,5 @@ def test_the_page_shows_flapping_beside_the_previous_release(make_cluster, serve
     browser.open(serve(cluster[observer]).url)
     browser.wait_text("#problems li", "(?s)keeps falling silent.*once n1 is back")
     assert browser.text("#headline") == "Node n1 is dead"
-    knows_end = "flapping_ends_ms" in cluster[observer].vip()
-    assert ("warning ends" in browser.text("#problems")) == knows_end
+    assert "warning ends" in browser.text("#problems")
     assert browser.complaints() == []

@@ -235,7 +235,7 @@ def test_a_guard_that_a_kill_has_left_does_not_hinder_a_daemon_without_mac(make_
     moves.wait_holder("n1")
     assert served_by(moves, moves.ns()) == {"n1"}
     assert learnt(moves.net) == dict.fromkeys(lab.VIPS, moves.net.hosts["n1"].mac)
-    assert release == "earlier" or not tables(moves.ns("n1"))
+    assert not tables(moves.ns("n1"))
 
 
 @timing.sensitive()

@@ -385,7 +385,7 @@ def links():
 
 
 def author_states():
-    """[SPEC F3] Elements 11 and later. The previous release adds 111 to the states."""
+    """[SPEC F3] Elements 11 and later. 111 has the states' unknown bits, which are ignored."""
     for value in (16, 128, 111, 255):
         yield _pass(f"states: {value}", ["F3"], _record(states=value))
     link = {"vip": VIP, "own": MAC, "seen": 0, "verifies": 0, "misses": 0, "other": 0}

@@ -122,15 +122,13 @@ static bool say_boot_wait(const struct doctor *doctor, struct doctor_line *line)
 
     if (wait.first.text[0] == '\0')
         return false;
-    if (strcmp(wait.first.text, UNIT_BOOT_ORDER) == 0) {
-        const struct doctor_wait order = doctor_find_wait(doctor, UNIT_BOOT_ORDER);
+    const struct doctor_wait order = doctor_find_wait(doctor, UNIT_BOOT_ORDER);
 
-        /* A boot order that waits for no unit is running its sleep. */
+    if (strcmp(wait.first.text, UNIT_BOOT_ORDER) == 0 && order.all[0] != '\0')
         doctor_say(line, DOCTOR_WARN, WAITS_FOR "%s, as keepalived did (see " UNIT_BOOT_ORDER ")",
-                   order.all[0] != '\0' ? order.all : "the end of a startup delay");
-    } else {
+                   order.all);
+    else
         doctor_say(line, DOCTOR_WARN, WAITS_FOR "%s", wait.all);
-    }
     /* Stopping the boot order does not help while vipgossipd waits for another unit too. */
     doctor_remedy(line,
                   "To see what delays the boot, run 'systemctl status %s'; vipgossipd starts by "

@@ -148,8 +148,8 @@ function banner(age) {
     return {
       tone: facts.status === 'warning' ? 'warn' : 'bad',
       level,
-      items: facts.problems
-        .map((_, i) => item(problemOf(facts, i), facts.problem_levels[i]))
+      items: facts.problem_parts
+        .map((parts, i) => item(parts, facts.problem_levels[i]))
         .filter((_, i) => !facts.problem_folded[i]),
       detail: facts.starting || facts.waits_for ? [] : [badge(vipTone, overview())],
     };

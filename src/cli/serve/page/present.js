@@ -72,7 +72,7 @@ async function look() {
     compareClocks(response, sent);
     if (response.headers.get('Content-Type') === 'application/json') {
       const answer = await response.json();
-      lost = answer.vips ? null : problemOf(answer, 0);
+      lost = answer.vips ? null : answer.problem_parts[0];
       if (!lost) [facts, heard] = [answer, performance.now()];
     } else {
       const problem = await refusal(response);

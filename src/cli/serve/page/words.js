@@ -45,13 +45,6 @@ function capital(sentence) {
 const asParts = words => (words ? [{ kind: 'text', text: words }] : []);
 const asText = parts => parts.map(part => part.text).join('');
 
-/* A server of release 1.7.0 sends no parts. */
-const problemOf = (status, i) =>
-  status.problem_parts?.[i] ?? {
-    problem: asParts(status.problems[i]),
-    remedy: asParts(status.problem_remedies[i]),
-  };
-
 /* Returns the characters from `from` to `to` as a sentence of its own. */
 function excerpt(parts, from, to) {
   let end = 0;

@@ -3,9 +3,9 @@
 # temporary copy, so this changes nothing, and runs in check mode too. Only a build on the host
 # cannot be had that way, because it needs a compiler there. That build is not installed yet.
 ---
-- name: Ask the installed program for its options
+- name: Look for an installed program
   ansible.builtin.command:
-    argv: ["{{ __vipgossip_tool }}", import, --help]
+    argv: ["{{ __vipgossip_tool }}", --version]
   register: __vipgossip_reader
   check_mode: false
   changed_when: false
@@ -14,7 +14,7 @@
 - name: Decide which program reads keepalived's configuration
   ansible.builtin.set_fact:
     __vipgossip_needs_build: "{{ not __vipgossip_reader.stdout and vipgossip_install == 'host' }}"
-    __vipgossip_needs_copy: "{{ '--json' not in __vipgossip_reader.stdout
+    __vipgossip_needs_copy: "{{ not __vipgossip_reader.stdout
       and vipgossip_install not in ['host', 'none'] }}"
 
 - name: Build the program on the host
@@ -72,5 +72,4 @@
         msg: >-
           'vipgossip import --json' has failed on {{ inventory_hostname }}:
           {{ __vipgossip_imported.stderr | default('', true) or __vipgossip_imported.msg }}
-          The host needs the release of vipgossip that this playbook belongs to, or a later one.
       when: not __vipgossip_is_unbuilt

@@ -30,16 +30,6 @@ static void test_a_migrated_host_names_the_wait_and_its_cause(void **state)
            "'systemctl status wait.service'");
 }
 
-static void test_the_sleep_of_the_boot_order_is_called_a_startup_delay(void **state)
-{
-    const struct patient *patient = *state;
-
-    lay_unit(patient, UNIT_DAEMON, QUEUED "After=" UNIT_BOOT_ORDER "\n");
-    lay_unit(patient, UNIT_BOOT_ORDER, STARTING "After=network-online.target\n");
-    expect(patient, doctor_daemon, DOCTOR_WARN, "the end of a startup delay, as keepalived did",
-           "'systemctl status " UNIT_BOOT_ORDER "'");
-}
-
 static bool offers_way_out(const struct patient *patient)
 {
     struct doctor_line line = {};
@@ -104,7 +94,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CHECKED(test_a_migrated_host_names_the_wait_and_its_cause),
-        CHECKED(test_the_sleep_of_the_boot_order_is_called_a_startup_delay),
         CHECKED(test_the_way_out_is_offered_only_if_no_host_answers_for_a_vip),
         CHECKED(test_the_way_out_is_not_offered_if_another_wait_would_remain),
         CHECKED(test_a_host_that_never_ran_keepalived_names_its_wait_too),

@@ -126,7 +126,6 @@ static void test_a_node_that_is_down_is_not_to_be_drained(void **)
                 STATUS_WARNING, "falling silent: once b is back, check its power");
 }
 
-/* The tests above lack that time, as a daemon of the previous release does. */
 static void test_each_warning_about_flapping_says_when_it_ends(void **)
 {
     assert_said("{'node':'a','vips':[{'name':'v','flapping':true,'flapping_ends_ms':19001}]}",

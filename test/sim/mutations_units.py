@@ -570,7 +570,7 @@ UNITS = QUORUM_UNITS | {
         "a delay holds back a failover by weight": {"core/election/delay.c": [(
             "  has_lost_by_weight(", "  0 * has_lost_by_weight(")]},
         "a weight overrides the delay never": {"core/election/delay.c": [(
-            " || core->config.vips[vip].preempt_delay_ns >= DELAY_NEVER_NS", "")]},
+            "!has_weighted_check(core, vip) &&", "(!has_weighted_check(core, vip) || true) &&")]},
     },
     "core_verdict": {
         "every drain is intended": {"core/verdict.c": [(

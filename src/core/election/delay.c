@@ -109,25 +109,8 @@ static bool has_failed_on(const struct core *core, uint8_t vip, uint8_t holder)
            members_entry(core, holder, vip)->delay.is_unaffected == 0;
 }
 
-/* Does this node outrank the holder only because a check with a weight has failed there? With
- * `never`, as with keepalived's nopreempt, a weight moves nothing. */
-static bool has_lost_by_weight(const struct core *core, uint8_t vip,
-                               const struct group_fitness *group)
-{
-    const uint8_t holder = election_other_holder(core, vip);
-    if (holder == NODE_NONE || core->config.vips[vip].preempt_delay_ns >= DELAY_NEVER_NS)
-        return false;
-    const uint8_t priority = members_entry(core, holder, vip)->priority;
-    EACH_BIT (check, group->checks.passing) {
-        const struct core_check *config = &core->config.checks[check];
-        if (config->id != ID_NONE && config->id == core->members[holder].record.failed_check)
-            return priority < group->priority && priority - config->weight >= group->priority;
-    }
-    return false;
-}
-
-/* Has a check failed on the holder, and not begun to fail here? Unlike has_lost_by_weight(), this
- * is also true of the preferred node, or a weight would move the VIP only once. */
+/* Has a check failed on the holder, and not begun to fail here? This is also true of the preferred
+ * node, or a weight would move the VIP only once. */
 static bool fails_only_on(const struct core *core, uint8_t vip, uint8_t holder,
                           const struct group_fitness *group)
 {
@@ -136,6 +119,38 @@ static bool fails_only_on(const struct core *core, uint8_t vip, uint8_t holder,
         if (core->config.checks[check].id == failed)
             return true;
     return !group->has_failed && group->checks.falling == 0 && has_failed_on(core, vip, holder);
+}
+
+static bool has_weighted_check(const struct core *core, uint8_t vip)
+{
+    EACH_BIT (check, group_checks(core, vip))
+        if (core->config.checks[check].weight != 0)
+            return true;
+    return false;
+}
+
+/* Does this node outrank the holder only because a check with a weight has failed there?
+ *
+ * With `never`, as with keepalived's nopreempt, this node's own weights move nothing. A node that
+ * has none cannot know the holder's weight. It replaces a failing holder that it outranks, as it
+ * would if the holder had this node's checks. */
+static bool has_lost_by_weight(const struct core *core, uint8_t vip,
+                               const struct group_fitness *group)
+{
+    const uint8_t holder = election_other_holder(core, vip);
+    if (holder == NODE_NONE)
+        return false;
+    const uint8_t priority = members_entry(core, holder, vip)->priority;
+    if (priority >= group->priority)
+        return false;
+    if (core->config.vips[vip].preempt_delay_ns >= DELAY_NEVER_NS)
+        return !has_weighted_check(core, vip) && fails_only_on(core, vip, holder, group);
+    EACH_BIT (check, group->checks.passing) {
+        const struct core_check *config = &core->config.checks[check];
+        if (config->id != ID_NONE && config->id == core->members[holder].record.failed_check)
+            return priority - config->weight >= group->priority;
+    }
+    return false;
 }
 
 /* --- Failback --- */

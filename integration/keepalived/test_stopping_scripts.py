@@ -41,11 +41,6 @@ def refusal(host, words):
     return said
 
 
-def delete_weight(host):
-    refusal(host, "delete the check's weight")
-    host.shell(f"sed -i '/^ *weight =/d' {RESULT}")
-
-
 def problems(host):
     return json.loads(host.shell("vipgossip status --json", (0, 1, 2)))["problem_codes"]
 
@@ -79,10 +74,18 @@ def test_a_check_that_stops_keepalived_must_fail(hosts, command, wrapper):
 
 @PREEMPTS
 @pytest.mark.parametrize("weight, more", ((-100, ""), (2, "nopreempt")))
-def test_a_check_that_stops_keepalived_may_have_no_weight(hosts, weight, more):
+def test_a_check_that_stops_keepalived_needs_no_edit_for_its_weight(hosts, weight, more):
     start(hosts, [FAILS] * 2, f"weight {weight}", more)
+    assert_fails_over_with_both_daemons(hosts)
+
+
+@PREEMPTS
+def test_a_weight_that_import_could_not_omit_is_refused(hosts):
+    start(hosts, ["pidof nginx"] * 2, "weight -100")
     for host in hosts.all:
-        delete_weight(host)
+        host.put(CHECK, f"#!/bin/sh\n{FAILS}\n", 0o755)
+        refusal(host, "delete the check's weight")
+        host.shell(f"sed -i '/^ *weight =/d' {RESULT}")
     assert_fails_over_with_both_daemons(hosts)
 
 
@@ -90,8 +93,20 @@ def test_a_check_that_stops_keepalived_may_have_no_weight(hosts, weight, more):
 @pytest.mark.parametrize("more", ("", "notify_master /bin/true"), ids=("plain", "scripted"))
 def test_the_masters_weight_moves_the_vip_to_a_backup_whose_check_stops_keepalived(hosts, more):
     start(hosts, ["pidof nginx", FAILS], "weight -100", more)
-    delete_weight(hosts.backup)  # but not on the master, as the remedy goes on to advise
     assert_fails_over_with_both_daemons(hosts, ["checks_differ"])
+
+
+def test_the_backups_weight_moves_the_vip_back_to_a_master_whose_check_stops_keepalived(hosts):
+    start(hosts, [FAILS, "pidof nginx"], "weight -100")
+    hosts.migrate()
+    hosts.master.shell("systemctl stop nginx")
+    hosts.wait_served("n2")
+    hosts.master.shell("systemctl start nginx")
+    hosts.cluster.wait_until(lambda: problems(hosts.master) == ["checks_differ"],
+                             "n1 has recovered")
+    assert hosts.cluster.holders() == {"n2"}
+    hosts.backup.shell("systemctl stop nginx")
+    hosts.wait_served("n1")
 
 
 @PREEMPTS

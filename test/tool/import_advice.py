@@ -38,7 +38,9 @@ class Advice(Conversions):
         edit, never = ("; exit 1; }", "Keep the command"), "preempt_delay = never"
         self.assert_steps(convert(), *edit)
         self.assert_steps(convert(inside="nopreempt"), *edit)
-        self.assert_steps(convert("weight 2"), *edit, "weight line", "exit 0 within 2s", never)
+        self.assert_steps(convert("weight 2"), *edit, "exit 0 within 2s, because the result omits")
+        self.assert_steps(convert("weight 2", command="halt_unit keepalived"), *edit,
+                          "weight line", "exit 0 within 2s.", never)
         self.assert_steps(convert(other=instance("10.1.0.8", number=52)), *edit, "vip line")
         self.assert_steps(convert(inside="track_interface { eth1 weight -5 }"), *edit,
                           "then moves no VIP")
@@ -60,10 +62,13 @@ class Advice(Conversions):
                 ("", f"notify {stop}", ["never"]),
                 ("", f"notify_stop {stop}", ["4s"]),
                 ("", "", ["4s"]),
-                ("weight -20", tracked, ["4s"]),
-                ("weight -20", tracked + notify, []),
-                ("weight 20", tracked + notify, []),
-                ("weight 20 reverse", tracked + notify, ["4s"]),
+                ("weight -20", tracked, ["never"]),
+                ("weight -20", tracked + notify, ["never"]),
+                ("weight 20", tracked, ["never"]),
+                ("weight 20 reverse", tracked, ["never"]),
+                ("", "track_script { c weight -20 }", ["never"]),
+                ("weight -20", tracked + notify + "track_interface { eth1 weight -5 }", []),
+                ("", tracked + notify + "track_interface { eth1 weight 5 reverse }", ["4s"]),
                 ("", tracked + "track_interface { eth1 weight -5 }", ["4s"]),
                 ("", f"notify {stop}\ntrack_interface {{ eth1 weight -5 }}", [])):
             with self.subTest((keys, inside)):
@@ -74,11 +79,28 @@ class Advice(Conversions):
         for server in (f"notify_down {stop}", f"MISC_CHECK {{\nmisc_path {stop}\n}}"):
             self.assertEqual(self.delays(instance("10.1.0.9") + balancer((80, server))), ["never"])
 
+    def test_only_a_check_that_plainly_stops_keepalived_loses_its_weight(self):
+        def settings(weight, command):
+            text = (self.stopping_check(f"weight {weight}", command)
+                    + instance("10.1.0.9", inside="track_script { c }"))
+            return dict(re.findall(r"^ *(priority|weight|fall) = (\S+)",
+                                   run("-", data=text.encode()).stdout.decode(), re.M))
+
+        for weight, priority in (("-5", "100"), ("5", "105"), ("5 reverse", "95"),
+                                 ("-5 reverse", "100")):
+            for command in ("killall keepalived", "systemctl restart keepalived"):
+                with self.subTest((weight, command)):
+                    self.assertEqual(settings(weight, command), {"priority": priority, "fall": "1"})
+        for command in ("systemctl is-active keepalived", "exit 1",
+                        "case $1 in stop) killall keepalived;; esac"):
+            with self.subTest(command):
+                self.assertEqual(settings("-5", command)["weight"], "-5")
+
     def test_a_check_of_two_instances_gets_one_list(self):
         said = self.convert(1, self.stopping_check() + "".join(
             instance(f"10.1.0.{i}", number=i, inside=f"track_script {{\nc weight {i - 8}\n}}")
             for i in (8, 9)))
-        self.assert_steps(said, "exit 1", "Keep the command", "weight line", "exit 0", "never")
+        self.assert_steps(said, "exit 1", "Keep the command", "omits its weight")
 
     def test_a_notify_script_that_stops_keepalived_keeps_the_command(self):
         script = self.write("fault", "systemctl stop keepalived")

@@ -41,7 +41,8 @@ static bool accept_start(const char *section, const char *name, const struct sto
 }
 
 /* Whether a weight moves a VIP depends on the other nodes' settings, and on which of them are up. A
- * stopped keepalived depended on neither. */
+ * stopped keepalived depended on neither. Import omits such a weight, unless it could not read the
+ * script. */
 static bool accept_check(const struct conf *conf, const struct conf_check *check, FILE *err)
 {
     const struct stops found = find_stops(conf, &check->target, STOPS_PLAIN);
@@ -58,7 +59,8 @@ static bool accept_check(const struct conf *conf, const struct conf_check *check
                        "check %s: %s stops keepalived, but the check has a weight. After the "
                        "migration, its failure would only lower the priority.\n"
                        "Keep that command, and delete the check's weight from " CONF_FILE_DEFAULT
-                       ", on every host. If vipgossipd runs, reload it.",
+                       ". For a database, also set preempt_delay = never in the vip section, or a "
+                       "repaired host takes the VIP back. If vipgossipd runs, reload it.",
                        check->name, place_of(&found.any));
     return ret;
 }

@@ -5,12 +5,7 @@
  */
 #include "plan/advice.h"
 
-#include "plan/stops.h"
-
-#include <limits.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 /* The advised delay outlasts the sleeps of a script by COPY_MS. */
 #define COPY_MS          15000
@@ -60,19 +55,9 @@ static bool is_same(const struct plan_script *script, const char *name,
 static bool has_lasting_stop(const struct program *program, const struct script_use *use)
 {
     const enum stops_scope scope = use->role == SCRIPT_CHECK ? STOPS_PLAIN : STOPS_EVERYWHERE;
-    const char *mention = program->reliance.place.file;
-    /* A path need not be executable yet, and a name is looked up. */
-    const char *words[WORDS_MAX + 2] = {program->words.all[0][0] == '/' ? "sh" : "env"};
-    char copy[PATH_MAX];
 
-    if (strcmp(use->statement->words[0], "notify_stop") == 0)
-        return false;
-    /* Another host's script may have been copied along with its configuration. */
-    if (mention != nullptr && access(program_script(program), F_OK) < 0 &&
-        realpath(mention, copy) != nullptr)
-        return stops_find((const char *const[]){"sh", copy, nullptr}, scope).stays_away;
-    memcpy(words + 1, program->words.all, program->words.count * sizeof(words[0]));
-    return stops_find(words, scope).stays_away;
+    return strcmp(use->statement->words[0], "notify_stop") != 0 &&
+           program_find_stops(program, scope).stays_away;
 }
 
 void advice_record(struct plan *plan, const struct program *program, const struct script_use *use)
@@ -97,6 +82,7 @@ void advice_record(struct plan *plan, const struct program *program, const struc
     (*at)->has_lasting_stop |= stops;
     all->vips |= use->vips;
     all->backup_vips |= use->backup_vips;
+    all->had_weight |= use->had_weight;
     all->has_weight |= use->has_weight;
     all->timeout_ms = value_clamp(use->timeout_ms, 0, all->timeout_ms);
 }
@@ -168,13 +154,15 @@ static void add_check_steps(const struct plan *plan, const struct plan_script *s
                                   is_in_result ? "In the result, add" : "Add"));
     if (!is_in_result)
         note_step(steps, STEP_KEEP);
-    if (script->use.has_weight) {
+    if (script->use.has_weight)
         note_step(steps, "Delete this check's weight line from the result, or a failure only "
                          "lowers the priority.");
-        note_step(steps, arena_format(plan->arena,
-                                      "Test the script: a healthy run must now exit 0 within %s.",
-                                      value_duration(plan->arena, script->use.timeout_ms)));
-    }
+    if (script->use.had_weight)
+        note_step(
+            steps,
+            arena_format(plan->arena, "Test the script: a healthy run must now exit 0 within %s%s.",
+                         value_duration(plan->arena, script->use.timeout_ms),
+                         script->use.has_weight ? "" : ", because the result omits its weight"));
     if (!moves_every_vip(plan, script->use.vips))
         note_step(steps, "Delete this check's vip line from the result, because a stopped "
                          "keepalived released every VIP.");

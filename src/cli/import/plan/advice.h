@@ -20,8 +20,9 @@ struct script_use {
     const struct statement *statement;
     uint32_t vips;        /* bit per VIP that a check applies to */
     uint32_t backup_vips; /* bit per VIP for which the script gets BACKUP */
-    bool has_weight;
-    int64_t timeout_ms; /* of a check */
+    bool had_weight;      /* in keepalived */
+    bool has_weight;      /* in the result */
+    int64_t timeout_ms;   /* of a check */
 };
 
 /* Records one use of a script. */

@@ -111,7 +111,7 @@ static bool is_from_variables(const struct plan *plan, const struct plan_check *
 
 void patience_add(struct plan *plan, const struct plan_vip *vip, struct plan_check *check)
 {
-    /* The advice for a script that stops keepalived is to delete its weight. */
+    /* The advice for a script that may stop keepalived is to delete its weight. */
     if (check->weight == 0 || check->mentions_keepalived)
         return;
     const struct timers timers = find_timers(plan, vip);

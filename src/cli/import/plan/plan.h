@@ -85,6 +85,7 @@ struct plan_check {
     bool is_script;           /* it was a vrrp_script, even if it is built in now */
     bool mentions_keepalived; /* its script does */
     bool may_stop;            /* the same, or its script cannot be read */
+    bool plainly_stops;       /* its script has a plain command that stops keepalived */
     uint32_t vips;            /* bit per VIP */
     uint64_t nodes;           /* bit per node whose file has this check for these VIPs */
 };

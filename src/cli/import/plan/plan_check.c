@@ -159,16 +159,18 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
     if (!program_read(plan, &site, &program))
         return false;
     read_timing(plan, track->definition, ret);
+    ret->is_script = true;
+    ret->mentions_keepalived = program.reliance.is_found;
+    ret->may_stop = program_may_stop(&program);
+    ret->plainly_stops = ret->may_stop && program_find_stops(&program, STOPS_PLAIN).any.is_found;
     advice_record(plan, &program,
                   &(struct script_use){
                       .role = SCRIPT_CHECK,
                       .statement = site.statement,
                       .vips = UINT32_C(1) << track->vip,
-                      .has_weight = track->weight != 0,
+                      .had_weight = track->weight != 0,
+                      .has_weight = track->weight != 0 && !ret->plainly_stops,
                       .timeout_ms = value_clamp(ret->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS)});
-    ret->is_script = true;
-    ret->mentions_keepalived = program.reliance.is_found;
-    ret->may_stop = program_may_stop(&program);
     ret->values = ret->exec = program.exec;
     if (builtin_find(plan->arena, &program.words, &builtin)) {
         use_builtin(plan, &builtin, ret);
@@ -427,7 +429,10 @@ static void convert_track_entry(struct collection *all, struct track track,
                                             track.member.text));
     if (check.name[0] == '\0')
         check.name = "check";
-    check.weight = track.is_reverse ? abs(track.weight) : -abs(track.weight);
+    /* A stopped keepalived released the VIP at any priority, so such a weight decided no failover.
+     * What it added to the priority of a healthy host still counts. */
+    if (!check.plainly_stops)
+        check.weight = track.is_reverse ? abs(track.weight) : -abs(track.weight);
     if (track.weight != 0 || !track.is_reverse || invert_check(plan, &check))
         collect_check(all, &track, &check);
 }

@@ -269,8 +269,8 @@ void plan_priorities(struct plan *plan)
         plan->nodes[i].priority = common_priority(plan, i);
 }
 
-/* `never` would keep a weight from moving the VIP, even the weight of another host. The daemon's
- * own rule does not, but it covers only a VIP with a script and without a positive weight. */
+/* Beside a weight, `never` would keep that weight from moving the VIP. The daemon's own rule does
+ * not, but it covers only a VIP with a script and without a positive weight. */
 static enum plan_failback choose_failback(const struct plan *plan, uint32_t group)
 {
     bool has_weight = false;
@@ -299,12 +299,11 @@ void plan_failback(struct plan *plan)
             vip->failback = choose_failback(plan, plan_find_companions(plan, vip));
         if (vip->failback != FAILBACK_AS_CONFIGURED)
             note_add(plan->notes, REVIEW_OF(vip),
-                     "%s: a script stops keepalived, so a repaired host did not take the VIP back. "
+                     "%s: a script stops keepalived, and a stopped keepalived takes no VIP back. "
                      "%s If the service keeps no data, you can set preempt_delay to %s.",
                      vip->name,
                      vip->failback == FAILBACK_NEVER
-                         ? "The result therefore has preempt_delay = never, so no other "
-                           "host's weight moves the VIP here."
+                         ? "The result therefore has preempt_delay = never."
                          : "The result therefore has no preempt_delay, so this VIP with a notify "
                            "script stays on its holder until a check fails there.",
                      value_duration(plan->arena, vip->preempt_delay_ms));

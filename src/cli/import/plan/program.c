@@ -6,7 +6,9 @@
 #include "script/ping.h"
 #include "script/script.h"
 
+#include <limits.h>
 #include <pwd.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -148,6 +150,21 @@ bool program_search(struct plan *plan, const struct statement *statement, struct
 bool program_may_stop(const struct program *program)
 {
     return program->reliance.is_found || program->is_suspect;
+}
+
+struct stops program_find_stops(const struct program *program, enum stops_scope scope)
+{
+    const char *mention = program->reliance.place.file;
+    /* A path need not be executable yet, and a name is looked up. */
+    const char *words[WORDS_MAX + 2] = {program->words.all[0][0] == '/' ? "sh" : "env"};
+    char copy[PATH_MAX];
+
+    /* Another host's script may have been copied along with its configuration. */
+    if (mention != nullptr && access(program_script(program), F_OK) < 0 &&
+        realpath(mention, copy) != nullptr)
+        return stops_find((const char *const[]){"sh", copy, nullptr}, scope);
+    memcpy(words + 1, program->words.all, program->words.count * sizeof(words[0]));
+    return stops_find(words, scope);
 }
 
 bool program_read(struct plan *plan, const struct program_site *site, struct program *ret)

@@ -7,6 +7,7 @@
 
 #include "plan/plan.h"
 #include "plan/reliance.h"
+#include "plan/stops.h"
 #include "plan/words.h"
 
 #include <stdint.h>
@@ -39,6 +40,9 @@ const char *program_script(const struct program *program);
 const char *program_quote(struct plan *plan, const struct statement *statement);
 
 bool program_may_stop(const struct program *program);
+
+/* Finds the commands that plainly stop or start keepalived, as `migrate prepare` does. */
+struct stops program_find_stops(const struct program *program, enum stops_scope scope);
 
 /* Converts a script. Returns false, after adding a note, if keepalived would not run it or it
  * cannot be converted. */

@@ -238,5 +238,7 @@ int conf_read_environment(const char *self_name, struct conf *ret, struct conf_e
     conf_draft_init(&draft, nullptr, error);
     int result = read_with(conf_environment_read, &draft, self_name, ret);
     explicit_bzero(&draft, sizeof(draft)); /* contains VIPGOSSIP_KEY */
+    if (result < 0)
+        conf_variable_blame_joined(error);
     return result;
 }

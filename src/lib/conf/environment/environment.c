@@ -291,6 +291,7 @@ static bool next_variable_name(char *const **entry, char ret[static NAME_MAX_SHO
     const size_t length = strcspn(**entry, "=");
     (void)snprintf(ret, NAME_MAX_SHOWN + 1, "%.*s",
                    (int)(length < NAME_MAX_SHOWN ? length : NAME_MAX_SHOWN), **entry);
+    conf_variable_cut_name(ret);
     return true;
 }
 

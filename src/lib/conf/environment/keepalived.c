@@ -89,6 +89,7 @@ static struct image_variable *read_variables(void)
             return nullptr;
         }
         memcpy(copy->name, *entry, length);
+        conf_variable_cut_name(copy->name);
         memcpy(copy->text, text, text_length);
         copy->variable = (struct image_variable){
             .row = image_find(*entry, length), .name = copy->name, .text = copy->text};

@@ -2,6 +2,7 @@
 #include "environment/variable.h"
 
 #include "model/fail.h"
+#include "model/typo.h"
 #include "parse/section.h"
 #include "parse/setting.h"
 #include "parse/value.h"
@@ -11,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define TEXT_MAX (CONF_HOST_MAX + 16)
 
@@ -41,6 +43,45 @@ void conf_variable_wipe(const char *name)
     if (value != nullptr)
         explicit_bzero(value, strlen(value));
     (void)unsetenv(name);
+}
+
+void conf_variable_cut_name(char *name)
+{
+    char *separator = strpbrk(name, " \t:");
+    if (separator != nullptr)
+        separator[1] = '\0';
+}
+
+/* Returns the length of the name if `text` begins with an assignment to one of our variables. */
+static size_t assigned_name_length(const char *text)
+{
+    if (strncmp(text, "VIPGOSSIP_", strlen("VIPGOSSIP_")) != 0 &&
+        strncmp(text, IMAGE_PREFIX, strlen(IMAGE_PREFIX)) != 0)
+        return 0;
+    const size_t length = strspn(text, CONF_ALPHANUMERIC "_");
+    return length <= CONF_VARIABLE_MAX && (text[length] == '=' || text[length] == ':') ? length : 0;
+}
+
+void conf_variable_blame_joined(struct conf_error *error)
+{
+    for (char *const *entry = environ; entry != nullptr && *entry != nullptr; entry++) {
+        const size_t length = assigned_name_length(*entry);
+        char name[CONF_VARIABLE_MAX + 1];
+        char opening[sizeof("environment: : ") + CONF_VARIABLE_MAX];
+
+        (void)snprintf(name, sizeof(name), "%.*s", (int)length, *entry);
+        (void)snprintf(opening, sizeof(opening), "environment: %s: ", name);
+        if (length == 0 || strncmp(error->text, opening, strlen(opening)) != 0)
+            continue;
+        for (const char *at = *entry + length; *at != '\0'; at++) {
+            if (assigned_name_length(at) == 0)
+                continue;
+            (void)conf_fail(&(struct conf_place){nullptr, 0, name, error},
+                            "the value contains %.*s; set each variable separately",
+                            (int)assigned_name_length(at), at);
+            return;
+        }
+    }
 }
 
 int conf_set_all_vips(struct conf_target *target, const struct conf_place *place,

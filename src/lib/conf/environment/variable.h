@@ -11,6 +11,12 @@ char *conf_environment_value(const char *name);
 int conf_variable_apply(const char *name, conf_setter *set, struct conf_target *target);
 /* Overwrites the value of a variable, and unsets it. */
 void conf_variable_wipe(const char *name);
+/* Cuts a variable's name after its first space or colon. If the user wrote that for the =, a secret
+ * may follow. */
+void conf_variable_cut_name(char *name);
+/* Replaces an error about a variable whose value includes the next assignment, as in systemd's
+ * Environment="A=1 B=2". The error would quote the value of B. */
+void conf_variable_blame_joined(struct conf_error *error);
 int conf_set_all_vips(struct conf_target *target, const struct conf_place *place,
                       const struct conf_keyword *key, const char *text);
 /* Sets a key of the check that `target` points at. */

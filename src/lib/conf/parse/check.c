@@ -25,12 +25,22 @@ static bool has_control_characters(const char *text)
     return false;
 }
 
+/* Refuses USER:PASSWORD@HOST before another error can quote it. */
+static int check_no_user(const struct conf_input *in)
+{
+    if (strchr(in->text, '@') == nullptr)
+        return 0;
+    return conf_fail(in->place, "takes no user or password; remove the part up to the @");
+}
+
 /* Accepts a path, or "unix://PATH". */
 static int parse_unix_socket(struct conf_input *in)
 {
     static const char scheme[] = "unix://";
     const char *path =
         in->text + (strncmp(in->text, scheme, strlen(scheme)) == 0 ? strlen(scheme) : 0);
+    if (path[0] != '/' && path[0] != '@' && check_no_user(in) < 0)
+        return -1;
     if (path[0] != '/' || strlen(path) > CONF_SOCKET_PATH_MAX || secret_has_key(path))
         return conf_fail(in->place,
                          "\"%.64s\" is not a socket path; expected an absolute path of at most %d "
@@ -210,7 +220,10 @@ static int parse_host_port(struct conf_input *in)
 {
     char host[CONF_HOST_MAX + 1];
     uint16_t port;
-    if (!conf_split_host_port(in->text, host, &port))
+    const bool is_valid = conf_split_host_port(in->text, host, &port);
+    if (!is_valid && check_no_user(in) < 0)
+        return -1;
+    if (!is_valid)
         return conf_fail(
             in->place,
             "\"%.64s\" is not HOST:PORT, such as 127.0.0.1:80, web.example:443 or [2001:db8::1]:80",
@@ -221,12 +234,13 @@ static int parse_host_port(struct conf_input *in)
 static int parse_process(struct conf_input *in)
 {
     bool is_name = strchr(in->text, '/') == nullptr;
+    const size_t length = strcspn(in->text, " \t"); /* an argument may be a password */
     if (in->text[0] == '\0' || strlen(in->text) > CONF_PATH_MAX ||
         (!is_name && in->text[0] != '/') || has_control_characters(in->text) ||
         secret_has_key(in->text))
         return conf_fail(in->place,
-                         "\"%.64s\" is not a process name or the absolute path of a PID file",
-                         in->text);
+                         "\"%.*s\" is not a process name or the absolute path of a PID file",
+                         length < 64 ? (int)length : 64, in->text);
     return 0;
 }
 

@@ -3,6 +3,9 @@
  * The grammar of a file, by recursive descent, with hints for syntax errors. The text is parsed
  * once per kind of section, and each pass stores only that kind. So a vip can refer to nodes, and a
  * check to VIPs, regardless of their order in the file.
+ *
+ * Errors reach the log, the status and its page. After a typo, a password can stand almost
+ * anywhere, so quote a token only after asking may_be_secret().
  */
 #include "parse/steps.h"
 
@@ -30,6 +33,7 @@ struct parser {
     enum conf_section section;           /* the section being parsed */
     enum conf_section pass;              /* the kind of section that this pass stores */
     bool is_in_pool;                     /* in a pool, or in one of its subsections */
+    bool is_after_secret;                /* the last key that was read may have a secret value */
     int vip_count;                       /* vip sections seen so far */
     struct conf_target target;
     struct conf_string string;
@@ -51,6 +55,49 @@ static bool is_word(const struct conf_token *token, const char *word)
 static int shown_length(const struct conf_token *token)
 {
     return (int)(token->length < WORD_MAX ? token->length : WORD_MAX);
+}
+
+static bool is_text(const struct conf_token *token)
+{
+    return token->kind == CONF_TOKEN_WORD || token->kind == CONF_TOKEN_STRING;
+}
+
+/* Returns true if a token may be part of a secret value. A token directly after a string may be
+ * the inside of any later string, if the first one lacks its closing quote. */
+static bool may_be_secret(const struct parser *parser, const struct conf_token *token)
+{
+    return is_text(token) && (parser->is_after_secret || token->is_attached);
+}
+
+/* Returns the token after the scanner's position, or the end if that is invalid. */
+static struct conf_token peek(struct conf_scanner *ahead)
+{
+    struct conf_error unused;
+    struct conf_token next;
+
+    ahead->place.error = &unused;
+    const int result = conf_scan(ahead, &next);
+
+    ahead->place.error = nullptr;
+    return result == 0 ? next : (struct conf_token){.kind = CONF_TOKEN_END};
+}
+
+/* Returns true if a lowercase word begins KEY = VALUE, TYPE NAME { or TYPE {. */
+static bool begins_item(const struct parser *parser, const struct conf_token *word)
+{
+    struct conf_scanner ahead = parser->scanner;
+
+    ahead.at = word->begin + word->length;
+    ahead.place.line = word->line;
+    const struct conf_token second = peek(&ahead);
+    const struct conf_token third = peek(&ahead);
+
+    if (strspn(word->begin, "abcdefghijklmnopqrstuvwxyz_") < word->length ||
+        second.line != word->line)
+        return false;
+    if (second.kind == CONF_TOKEN_EQUALS)
+        return third.line == word->line && (is_text(&third) || third.kind == CONF_TOKEN_OPEN);
+    return second.kind == CONF_TOKEN_OPEN || (is_text(&second) && third.kind == CONF_TOKEN_OPEN);
 }
 
 /* A pool takes most keys and subsections of a vip. It has its own address key. */
@@ -149,7 +196,8 @@ static void append_hint(enum conf_section section, const char *word, char *text,
         (void)buffer_append_or_mark(text, size, "valid");
 }
 
-/* Reports an unknown key, with the most likely fix and the list of valid keys. */
+/* Reports an unknown key, with the most likely fix and the list of valid keys. `place` names the
+ * key, unless that may be a secret. */
 static int fail_with_names(const struct conf_place *place, enum conf_section section,
                            const char *word)
 {
@@ -160,13 +208,15 @@ static int fail_with_names(const struct conf_place *place, enum conf_section sec
     for (size_t i = 0; name_at(section, i) != nullptr; i++)
         (void)buffer_append_or_mark(names, sizeof(names), "%s%s", i == 0 ? "" : ", ",
                                     name_at(section, i));
-    return conf_fail(place, "%s: unknown key%s%s; %s keys: %s", word, is_top ? "" : " in section ",
+    return conf_fail(place, "unknown key%s%s; %s keys: %s", is_top ? "" : " in section ",
                      is_top ? "" : conf_sections[section].name, hint, names);
 }
 
-static int fail_unknown(const struct conf_place *place, enum conf_section section,
+static int fail_unknown(const struct parser *parser, const struct conf_place *place,
                         const struct conf_token *token)
 {
+    const enum conf_section section = parser->section;
+    struct conf_place named = *place;
     char word[WORD_MAX + 1];
     struct conf_token key = *token;
     (void)snprintf(word, sizeof(word), "%.*s", shown_length(token), token->begin);
@@ -184,7 +234,9 @@ static int fail_unknown(const struct conf_place *place, enum conf_section sectio
     if (section == CONF_SECTION_POOL && conf_pool_refusal(word) != nullptr)
         return conf_fail(place, "%s: not allowed in a pool, because %s", word,
                          conf_pool_refusal(word));
-    return fail_with_names(place, section, word);
+    if (!may_be_secret(parser, token) || begins_item(parser, token))
+        named.key = word;
+    return fail_with_names(&named, section, word);
 }
 
 static bool takes_secret_url(const char *key)
@@ -192,11 +244,11 @@ static bool takes_secret_url(const char *key)
     return strcmp(key, "webhook") == 0 || strcmp(key, "webhook_proxy") == 0;
 }
 
-static int fail_after_value(const struct conf_place *place, const struct conf_keyword *key,
+static int fail_after_value(const struct parser *parser, const struct conf_place *place,
                             const struct conf_token *token)
 {
-    /* The token may be the rest of a value that is secret. */
-    const bool is_shown = (key->flags & CONF_SHOW) != 0;
+    const struct conf_keyword *key = parser->last_key;
+    const bool is_shown = !may_be_secret(parser, token);
     const char *text = is_shown ? token->begin : "text";
     const int length = is_shown ? shown_length(token) : (int)strlen(text);
     if (takes_secret_url(key->name))
@@ -237,11 +289,6 @@ static struct conf_place place_of(const struct parser *parser, int line, const c
     return place;
 }
 
-static bool is_text(const struct conf_token *token)
-{
-    return token->kind == CONF_TOKEN_WORD || token->kind == CONF_TOKEN_STRING;
-}
-
 /* Returns true if the value after the = on `line` is missing, and the next token starts something
  * else. */
 static bool is_value_missing(const struct parser *parser, int line)
@@ -250,11 +297,7 @@ static bool is_value_missing(const struct parser *parser, int line)
     if (token->kind != CONF_TOKEN_WORD || token->line == line)
         return !is_text(token) && token->kind != CONF_TOKEN_OPEN;
     struct conf_scanner ahead = parser->scanner;
-    struct conf_error unused;
-    struct conf_token next;
-    ahead.place.error = &unused;
-    if (conf_scan(&ahead, &next) < 0)
-        return false;
+    const struct conf_token next = peek(&ahead);
     return next.kind == CONF_TOKEN_EQUALS ||
            (is_text(&next) && next.line == token->line && is_section(parser->section, token));
 }
@@ -292,8 +335,24 @@ static int fail_equals(const struct parser *parser, const struct conf_place *pla
         return conf_fail(place, "expected a value or } before %.*s =", length, value->begin);
     if (takes_secret_url(place->key))
         return conf_fail(place, "unexpected =; write the URL in quotes");
+    if (may_be_secret(parser, value))
+        return conf_fail(place, "unexpected =; quote a value that contains =");
     return conf_fail(place, "unexpected = after %.*s; quote a value that contains =", length,
                      value->begin);
+}
+
+/* Reports a string where a key belongs. */
+static int fail_string(const struct parser *parser, const struct conf_place *place,
+                       const struct conf_token *string)
+{
+    const struct conf_token inside = {
+        .kind = CONF_TOKEN_WORD, .begin = string->begin + 1, .length = string->length - 2};
+
+    if (is_known(parser, &inside))
+        return conf_fail(place, "%.*s: remove the quotes around the key name", shown_length(string),
+                         string->begin);
+    return conf_fail(place, "expected a key, but found a string; put multiple values in braces, "
+                            "such as {\"A\", \"B\"}");
 }
 
 /* Reports a token that is not a key, a section, or the end of the enclosing section. */
@@ -306,14 +365,13 @@ static int fail_item(struct parser *parser)
         if (advance(parser) < 0)
             return -1;
         if (parser->token.kind != CONF_TOKEN_EQUALS)
-            return fail_after_value(&place, parser->last_key, &token);
+            return fail_after_value(parser, &place, &token);
     }
     switch (token.kind) {
     case CONF_TOKEN_WORD:
-        return fail_unknown(&place, parser->section, &token);
+        return fail_unknown(parser, &place, &token);
     case CONF_TOKEN_STRING:
-        return conf_fail(&place, "%.*s: remove the quotes around the key name",
-                         shown_length(&token), token.begin);
+        return fail_string(parser, &place, &token);
     case CONF_TOKEN_CLOSE:
         return conf_fail(&place, "unexpected } without a matching {");
     case CONF_TOKEN_OPEN:
@@ -363,6 +421,16 @@ static int value_parse(struct parser *parser, const struct conf_keyword *key)
     return is_in_this_pass(parser) ? store_value(parser, &place, &value) : 0;
 }
 
+/* Reports the text that follows value number `count` of a list without a comma. */
+static int fail_comma(const struct parser *parser, const struct conf_place *open, unsigned count)
+{
+    const struct conf_token *token = &parser->token;
+
+    if (may_be_secret(parser, token))
+        return conf_fail(open, "expected a comma or } after value %u", count);
+    return conf_fail(open, "expected a comma or } before %.*s", shown_length(token), token->begin);
+}
+
 static int list_parse(struct parser *parser, const struct conf_keyword *key)
 {
     const struct conf_place open = place_of(parser, parser->token.line, key->name);
@@ -370,14 +438,13 @@ static int list_parse(struct parser *parser, const struct conf_keyword *key)
         return -1;
     if (parser->token.kind == CONF_TOKEN_CLOSE)
         return conf_fail(&open, "empty list; add at least one value, or remove the key");
-    while (parser->token.kind != CONF_TOKEN_CLOSE) {
+    for (unsigned count = 1; parser->token.kind != CONF_TOKEN_CLOSE; count++) {
         if (parser->token.kind == CONF_TOKEN_END)
             return conf_fail(&open, "the { on this line has no matching }");
         if (value_parse(parser, key) < 0)
             return -1;
         if (is_text(&parser->token))
-            return conf_fail(&open, "expected a comma or } before %.*s",
-                             shown_length(&parser->token), parser->token.begin);
+            return fail_comma(parser, &open, count);
         if (parser->token.kind == CONF_TOKEN_COMMA && advance(parser) < 0)
             return -1;
     }
@@ -393,6 +460,7 @@ static int setting_parse(struct parser *parser, struct body *body, const struct 
     if (*line > 0)
         return conf_fail(&place, "already set on line %d; remove one of the two", *line);
     *line = place.line;
+    parser->is_after_secret = (key->flags & CONF_SHOW) == 0;
     if (advance(parser) < 0)
         return -1;
     if (parser->token.kind != CONF_TOKEN_EQUALS)
@@ -489,6 +557,7 @@ static int section_parse(struct parser *parser, enum conf_section section)
                          conf_sections[section].name);
     const struct conf_place open = place_of(parser, parser->token.line, nullptr);
     parser->section = section;
+    parser->is_after_secret = false;
     parser->is_in_pool = section == CONF_SECTION_POOL || outer == CONF_SECTION_POOL;
     if (section_enter(parser, &body.title) < 0 || advance(parser) < 0 ||
         items_parse(parser, &body) < 0)
@@ -509,7 +578,9 @@ int conf_file_parse(struct conf_draft *draft, const char *text, size_t length)
 {
     for (unsigned pass = 0; pass < CONF_SECTION_COUNT; pass++) {
         struct parser parser = {
-            .scanner = {{draft->file, 1, nullptr, draft->error}, text, text + length},
+            .scanner = {.place = {draft->file, 1, nullptr, draft->error},
+                        .at = text,
+                        .end = text + length},
             .pass = (enum conf_section)pass,
             .target = {.draft = draft},
         };

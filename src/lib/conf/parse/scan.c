@@ -130,7 +130,7 @@ static int scan_string(struct conf_scanner *scanner, struct conf_token *ret)
     }
     if (scanner->at >= scanner->end)
         return fail_string(scanner, quote);
-    scanner->at++;
+    scanner->string_end = ++scanner->at;
     ret->kind = CONF_TOKEN_STRING;
     ret->length = (size_t)(scanner->at - ret->begin);
     return 0;
@@ -167,7 +167,10 @@ int conf_scan(struct conf_scanner *scanner, struct conf_token *ret)
 {
     if (skip_blanks(scanner) < 0)
         return -1;
-    *ret = (struct conf_token){CONF_TOKEN_END, scanner->place.line, scanner->at, 0};
+    *ret = (struct conf_token){.kind = CONF_TOKEN_END,
+                               .line = scanner->place.line,
+                               .begin = scanner->at,
+                               .is_attached = scanner->at == scanner->string_end};
     if (scanner->at == scanner->end)
         return 0;
     if (*scanner->at == '"' || *scanner->at == '\'')

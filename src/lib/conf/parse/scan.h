@@ -19,12 +19,14 @@ struct conf_token {
     int line;
     const char *begin; /* points into the text; includes the quotes */
     size_t length;
+    bool is_attached; /* it follows a string without a space */
 };
 
 struct conf_scanner {
     struct conf_place place; /* place.line is the current line */
     const char *at;
     const char *end;
+    const char *string_end; /* just after the last string, or nullptr */
 };
 
 /* Longer than any valid value, so that an overlong value is reported with its key's own limit. */

@@ -116,11 +116,14 @@ static int parse_interface(struct conf_input *in)
 static int parse_program(struct conf_input *in)
 {
     const struct conf_words *words = in->field;
-    const size_t length = strcspn(in->text, " \t");
+    const size_t length = strcspn(in->text, " \t,;\"'");
     const int shown = length < 128 ? (int)length : 128; /* an argument may be a password */
     if (words->count == 0 && in->text[0] != '/' && memchr(in->text, '=', length) != nullptr)
         return conf_fail(in->place, "a command cannot begin with a variable, because programs run "
                                     "without a shell; put \"/usr/bin/env\" before it");
+    if (words->count == 0 && in->text[0] == '-')
+        return conf_fail(in->place, "the first value is an option; list the full path of the "
+                                    "program first, and then the arguments");
     if (words->count == 0 && in->text[0] != '/')
         return conf_fail(in->place,
                          "\"%.*s\" is not an absolute path; programs run without a shell or PATH, "

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 vg_unit_helper(conf_support conf_support.c LINK vg_conf)
 vg_units(model/change.c)
-vg_units(conf_refused.c environment/environment.c environment/environment_check.c
+vg_units(conf_refused.c conf_secrets.c environment/environment.c environment/environment_check.c
   environment/keepalived.c model/circular.c model/hash.c model/key.c model/keywords.c
   model/members.c model/pause.c model/stay.c model/summary.c model/typo.c parse/check.c parse/file.c
   parse/pool.c parse/route.c parse/value.c LINK conf_support)

@@ -64,7 +64,7 @@ static void test_a_value_that_needs_quotes_says_so(void **)
         {"cluster = ${HOME}",
          "f.conf:1: unexpected $: a value that contains ${NAME} needs double quotes"},
         {"check x { http = http://a/b=c }",
-         "f.conf:1: http: unexpected = after http://a/(hidden); quote a value that contains ="},
+         "f.conf:1: http: unexpected =; quote a value that contains ="},
         {"check x { contains = is ready }",
          "f.conf:1: contains: unexpected text after the value; quote a value that contains "
          "spaces, and put no space between a number and its unit"},

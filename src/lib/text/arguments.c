@@ -198,10 +198,25 @@ static struct slice take_word(struct slice *script)
     return word;
 }
 
-/* Recognizes an option, except for a signal's number as in "killall -0 nginx". */
+/* Recognizes a signal's number, as in "killall -0 nginx". */
+static bool is_signal(struct slice word)
+{
+    return starts_with(word, "-") && word.length > 1 && consists_of(skip(word, 1), DIGITS);
+}
+
 static bool may_take_value(struct slice word)
 {
-    return starts_with(word, "-") && (word.length == 1 || !consists_of(skip(word, 1), DIGITS));
+    return starts_with(word, "-") && !is_signal(word);
+}
+
+static bool is_plain_name(struct slice word)
+{
+    return consists_of(word, NAME_BYTES) && !starts_with(word, "-");
+}
+
+static bool is_process_name(struct slice previous, struct slice word)
+{
+    return is_signal(previous) && is_plain_name(word);
 }
 
 /* A script's own messages often repeat the names in it, as in "pidof nginx || echo no nginx". */
@@ -216,13 +231,12 @@ static void list_script(struct slice rest, enum arguments_scope scope, FILE *out
         rest = skip(rest, gap.length);
         const bool is_first = previous.text == nullptr || contains(gap, OPERATORS);
         const struct slice word = take_word(&rest);
-        const bool is_name = consists_of(word, NAME_BYTES) && !starts_with(word, "-") &&
-                             (is_first || !may_take_value(previous));
+        const bool is_name = is_plain_name(word) && (is_first || !may_take_value(previous));
 
         is_message = is_message && !is_first;
         if (!is_message && !is_name)
             list_argument(word, scope, out);
-        else if (!is_first && scope == ARGUMENTS_ALL)
+        else if (!is_first && scope == ARGUMENTS_ALL && !is_process_name(previous, word))
             list_tokens(word, TOKEN_MIN, out);
         is_message = is_message || equals(word, "echo") || equals(word, "printf");
         previous = word;
@@ -246,10 +260,11 @@ char *arguments_list_secrets(const char *const *command, enum arguments_scope sc
         return nullptr;
     for (size_t i = 1; command != nullptr && command[i] != nullptr; i++) {
         const struct slice argument = {command[i], strlen(command[i])};
+        const struct slice previous = {command[i - 1], strlen(command[i - 1])};
 
         if (is_script(command[i - 1], argument))
             list_script(argument, scope, out);
-        else
+        else if (!is_process_name(previous, argument))
             list_argument(argument, scope, out);
     }
     if (fclose(out) == 0)

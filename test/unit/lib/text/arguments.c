@@ -91,6 +91,20 @@ static void test_ordinary_results_stay_readable(void **)
     KEEPS(nullptr, "no arguments");
 }
 
+static void test_only_the_name_after_a_signal_is_shown(void **)
+{
+    KEEPS(COMMAND("-0", "haproxy"), "haproxy: no process found");
+    KEEPS(COMMAND("-q", "-15", "apache2"), "apache2: no process found");
+    KEEPS(SCRIPT("killall -0 apache2"), "apache2: no process found");
+    KEEPS(SCRIPT("killall -0 haproxy"), "haproxy: no process found");
+    hides(COMMAND("-0", "haproxy", "-a", "sesame"), "haproxy: sesame", "haproxy: (hidden)");
+    hides(COMMAND("-0", "haproxy", "sesame"), "haproxy: sesame", "haproxy: (hidden)");
+    hides(COMMAND("-4", "-psesame"), "sesame is wrong", "(hidden) is wrong");
+    hides(COMMAND("-4", "me:sesame"), "sesame is wrong", "(hidden) is wrong");
+    hides(COMMAND("-4", "http://db/?token=sesame"), "sesame is wrong", "(hidden) is wrong");
+    hides(COMMAND("-", "sesame"), "sesame is wrong", "(hidden) is wrong");
+}
+
 static void test_a_hook_loses_only_the_secrets_of_urls(void **)
 {
     expect(COMMAND("INSTANCE", "VI_WEB", "https://chat/found/k3x9"), ARGUMENTS_URLS,
@@ -112,6 +126,7 @@ int main(void)
         cmocka_unit_test(test_a_password_is_hidden_however_it_is_passed),
         cmocka_unit_test(test_a_truncated_secret_is_hidden),
         cmocka_unit_test(test_ordinary_results_stay_readable),
+        cmocka_unit_test(test_only_the_name_after_a_signal_is_shown),
         cmocka_unit_test(test_a_hook_loses_only_the_secrets_of_urls),
         cmocka_unit_test(test_a_result_that_grows_is_cut),
     };

@@ -10,8 +10,9 @@
 enum arguments_scope {
     /* The credentials, path and query of each URL. */
     ARGUMENTS_URLS,
-    /* Also every other argument, except for paths, addresses, small numbers and the names of
-     * options. In the script of `sh -c`, commands, plain names and messages are excepted too. */
+    /* Also every other argument, except for paths, addresses, small numbers, the names of options
+     * and a plain name after a signal's number. In the script of `sh -c`, commands, plain names
+     * and messages are excepted too. */
     ARGUMENTS_ALL,
 };
 

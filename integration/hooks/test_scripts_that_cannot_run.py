@@ -349,6 +349,19 @@ def test_status_tells_a_script_that_did_not_start_from_one_that_failed(host, use
     host.wait_faults([(name, False) for name in ("/absent", "absent", "/gone", "/srv/lost")])
 
 
+def test_a_failed_check_shows_its_message_or_where_to_find_it(host):
+    command = ["/usr/bin/killall", "-0", "absent2"]
+    host.configure(notify(["/srv/s"]), f'check "a" {{ {keys(command)} interval = 200ms }}\n'
+                   f'check "b" {{ {keys(command, "root")} interval = 200ms }}')
+    host.enable_socket()
+    host.start()
+    host.cluster.wait_until(lambda: host.status()["problem_codes"].count("check_failed") == 2,
+                            "both fail")
+    said = host.sh("vipgossip status", check=False)
+    assert "exit code 1: absent2: no process found" in said
+    assert "exit code 1; see 'journalctl -u vipgossip-scripts'" in said
+
+
 def test_without_its_user_a_script_counts_only_if_it_fails(host):
     host.configure(notify(["/srv/s"], "root") + notify(["/usr/bin/touch", "/srv/up"], "root"))
     assert ENABLE in host.refusal()

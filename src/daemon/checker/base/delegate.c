@@ -35,7 +35,7 @@ static int run_as_proxy(const void *arg)
     (void)!recv(fd, &reply, sizeof(reply), 0);
     spawn_note_start(plan, reply.has_started != 0);
     if (reply.has_started == 0 && reply.code != 0)
-        (void)print_failure("the program was not run; see 'journalctl -u vipgossip-scripts'");
+        (void)print_failure("the program was not run; " DELEGATE_SEE_LOG);
     return reply.code;
 }
 

@@ -7,6 +7,8 @@
 
 /* Appended to the failure of a program that should have run as another user. */
 #define DELEGATE_HINT " (ran without privileges: vipgossip-scripts.socket is not enabled)"
+/* Says where the errors of a delegated program are. */
+#define DELEGATE_SEE_LOG "see 'journalctl -u vipgossip-scripts'"
 
 /* Returns true if the administrator has enabled vipgossip-scripts.socket. */
 bool delegate_is_enabled(void);

@@ -56,14 +56,16 @@ static void report_exit(struct task *task, bool is_ping)
 {
     const struct exec_check *state = task->state;
     const char *colon = state->line[0] != '\0' ? ": " : "";
+    const enum ipc_outcome outcome = could_not_run(task) ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED;
 
     if (is_ping)
         task_done(task, IPC_OUTCOME_ERROR, IPC_DETAIL_PING "; exit code %d%s%s", state->exit_code,
                   colon, state->line);
+    else if (is_delegated(task) && state->line[0] == '\0') /* its errors have gone to the journal */
+        task_done(task, outcome, "exit code %d; " DELEGATE_SEE_LOG, state->exit_code);
     else
-        task_done(task, could_not_run(task) ? IPC_OUTCOME_ERROR : IPC_OUTCOME_FAILED,
-                  "exit code %d%s%s%s", state->exit_code, needs_hint(task) ? DELEGATE_HINT : "",
-                  colon, state->line);
+        task_done(task, outcome, "exit code %d%s%s%s", state->exit_code,
+                  needs_hint(task) ? DELEGATE_HINT : "", colon, state->line);
 }
 
 /* --- failures that ping causes --- */

@@ -2,14 +2,19 @@
 # SPDX-License-Identifier: MIT
 """What scripts/install-deps and scripts/install-tools say where they cannot install. Each system is
 a PATH with stubs; the long parts `deb` and `distributions` run the real apt."""
+import itertools
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
 import unittest
 
 SCRIPTS = pathlib.Path(__file__).resolve().parents[2] / "scripts"
+OLD = {"gcc": "echo 13", "cmake": "echo cmake version 3.28.3"}
 CURRENT = {"gcc": "echo 16", "cmake": "echo cmake version 4.4.0"}
+[IN_CONTAINER] = re.findall(r"^docker run .*package$", (SCRIPTS.parent / "README.md").read_text(),
+                            re.M)
 KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 
 
@@ -105,7 +110,23 @@ class Tools(unittest.TestCase):
             done = run("compile", gcc="echo 14", cmake=CURRENT["cmake"], make="", pkg_config="",
                        **system)
             self.assertEqual(done.returncode, 1)
-            self.assertRegex(done.stderr, r"GCC 16.*too old: gcc\n.*yourself.*a release")
+            self.assertRegex(done.stderr, r"(?s)GCC 16.*too old: gcc\n.*your own gcc")
+
+    def test_without_a_debian_mirror_nothing_is_installed_and_the_container_is_named(self):
+        """Ubuntu lacks Debian's keyring, and Raspbian has it."""
+        system = {**OLD, **apt("bash", "bash"), "apt_get": """case $* in
+            *Origin*|*update) ;; indextargets*) echo http://other/ ;; *) echo CHANGES >&2 ;;
+            esac"""}
+        for keyring, user in itertools.product(({}, {"keyring": ""}), ("echo 0", "echo 1000")):
+            done = run("package", id=user, **keyring, **system)
+            self.assertEqual((done.returncode, done.stdout), (1, ""))
+            self.assertRegex(done.stderr, "^install-tools: vipgossip needs GCC 16")
+            self.assertNotRegex(done.stderr, "CHANGES|sudo")
+            self.assertEqual(done.stderr.splitlines()[-1].strip(), IN_CONTAINER)
+
+    def test_the_other_texts_name_the_same_container(self):
+        for path in (SCRIPTS / "package", SCRIPTS.parent / "docs/INSTALL.md"):
+            self.assertIn(IN_CONTAINER, path.read_text())
 
     def test_a_host_that_only_runs_the_programs_needs_no_tools(self):
         self.assertNotIn("GCC", run("run", **apt("bash", "bash")).stderr)

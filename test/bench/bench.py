@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import platform
+import re
 import signal
 import statistics
 import subprocess
@@ -131,13 +132,22 @@ def processor():
     return name + (", virtual machine" if "hypervisor" in facts.get("flags", "").split() else "")
 
 
+def compiler():
+    """Names the compiler of the build, which need not be the one in PATH."""
+    found = max(paths.BUILD.glob("CMakeFiles/*/CMakeCCompiler.cmake"), key=os.path.getmtime)
+    facts = dict(re.findall(r'^set\(CMAKE_C_COMPILER_(ID|VERSION) "(.*)"\)$',
+                            found.read_text(encoding="utf-8"), re.M))
+    return f"{facts['ID'].replace('GNU', 'GCC')} {'.'.join(facts['VERSION'].split('.')[:2])}"
+
+
 def machine():
     keepalived = subprocess.run(["keepalived", "--version"], capture_output=True, text=True,
                                 check=False).stderr.splitlines()[0]
+    vipgossip = subprocess.run([paths.DAEMON, "-V"], capture_output=True, text=True,
+                               check=False).stdout.strip()
     return {"kernel": platform.release(), "processor": processor(), "processors": os.cpu_count(),
             "keepalived": keepalived.partition(" (")[0],
-            "vipgossip": subprocess.run([paths.DAEMON, "-V"], capture_output=True, text=True,
-                                        check=False).stdout.strip()}
+            "vipgossip": f"{vipgossip}, built with {compiler()}"}
 
 
 def load(options):

@@ -266,10 +266,10 @@ def test_events_and_metrics_tell_of_kept_connections_on_both_nodes(served):
     assert '_kept_connections{vip="web"} 2\n' in served["n1"].tool("metrics").stdout
     assert '_passed_connections{vip="web",node="n1"} 2\n' in served["n2"].tool("metrics").stdout
     undrain(served, "n1")
-    wait_event(served, "n1", "none", "this node takes the VIP back")
+    wait_event(served, "n1", "none", "this node took the VIP back")
     drain(served, "n1", "n2")
     wait_event(served, "n2", "passing", "2 on n1")
     for one in talks:
         one.close()
     wait_event(served, "n1", "none", "the last connection has closed")
-    wait_event(served, "n2", "none", "no reachable former holder has connections left")
+    wait_event(served, "n2", "none", "no reachable former holder had connections left")

@@ -185,7 +185,7 @@ def test_keeping_ends_when_a_service_opens_a_new_socket_on_the_vip(moves, opens)
         else:
             new.listen()
         assert waiting([talk], 3) == [RESET]
-    wait_event(moves.cluster, "n1", "none", "a service on this node needs the VIP for new sockets")
+    wait_event(moves.cluster, "n1", "none", "a service on this node needed the VIP for new sockets")
 
 
 @timing.sensitive()

@@ -64,7 +64,7 @@ def test_a_second_service_gets_the_address_only_after_the_first(pooled):
                                         f"{ADDRESS} is free again"]
         assert node.status()["label_mistakes"] == [
             {"kind": "outside", "service": "lost", "subject": "10.77.9.9", "nodes": ["n2"]}]
-        assert "no container of service web is ready on n3" in node.log_text()
+        assert "no container of service web was ready on n3" in node.log_text()
         assert "role check" not in node.log_text() and OTHER not in node.log_text()
 
 

@@ -57,7 +57,7 @@ def test_the_address_leaves_a_container_whose_port_closes(make_pool):
     server.close()
     cluster.wait_holder("n2", A, seconds=20)
     wait_problem(cluster, "port_closed", "n1 refuses connections to its port 53")
-    assert "the container on n1 answers on fewer ports" in cluster["n2"].log_text()
+    assert "the container on n1 answered on fewer ports" in cluster["n2"].log_text()
 
 
 @long

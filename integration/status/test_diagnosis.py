@@ -57,7 +57,7 @@ def test_every_node_names_the_cause_of_a_move(make_cluster):
     wait_reason(cluster, "check_failed", "check proxy failed on n1")
     assert cluster["n3"].status()["problems"] == ["node n1 is unhealthy: check proxy failed"]
     serve("n1")
-    wait_reason(cluster, "preempted", "n1 has a higher priority than n2")
+    wait_reason(cluster, "preempted", "n1 had a higher priority than n2")
     assert cluster["n1"].tool("drain").returncode == 0
     wait_reason(cluster, "holder_drained", "n1 was drained")
 

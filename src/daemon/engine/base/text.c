@@ -110,6 +110,53 @@ void text_reason(const struct change *change, const char *why, const char *detai
     (void)snprintf(text, TEXT_MAX / 2, "%s%s%s", why, detail[0] != '\0' ? ": " : "", detail);
 }
 
+const char *text_past(enum reason reason, const char *why)
+{
+    static const char *const texts[REASON_COUNT] = {
+        [REASON_PREFERRED] = "this node outranked the holder",
+        [REASON_BETTER_CLAIMS] = "a higher-ranked node claimed the VIP",
+        [REASON_BETTER_HOLDS] = "a higher-ranked node held the VIP too",
+        [REASON_NOT_HEARD] = "another holder did not hear this node",
+        [REASON_NOT_ELECTED] = "another node was elected",
+        [REASON_RESYNCHRONISING] = "this node may have been out of date, and probed its peers",
+        [REASON_STOPPING] = "this node was shutting down",
+        [REASON_MUTE] = "this node could not send heartbeats",
+        [REASON_CUT_OFF] = "this node was cut off from the VIP's network",
+        [REASON_ADDRESS_ANSWERED] = "no peer was heard, and a host answered for the VIP",
+        [REASON_ADDRESS_USED] = "another host answered for the address",
+        [REASON_FOREIGN_HOST] = "a host outside the cluster used the address",
+        [REASON_UNHEARD_NODE] = "an unreachable node used the address",
+        [REASON_LEASE_REFUSED] = "the voters had a different lease or mode",
+        [REASON_UNHEALTHY] = "this node was unhealthy",
+        [REASON_ROLE_LOST] = "a role check did not pass on this node",
+        [REASON_NO_CONTAINER] = "no container that requested the address was ready",
+        [REASON_BETTER_CONTAINER] = "another container answered on more ports, or crashed less",
+        [REASON_HOLDER_NOT_READY] = "the holder could no longer hold the VIP",
+        [REASON_HOLDER_CUT_OFF] = "the holder was cut off from the VIP's network",
+        [REASON_HOLDER_UNHEALTHY] = "the holder was unhealthy",
+        [REASON_HOLDER_DRAINED] = "the holder was drained",
+        [REASON_TAKE_ENDED] = "the take was released, or its node was drained or went down",
+        [REASON_SPREAD] = "the VIPs were shared evenly",
+        [REASON_SPLIT_BRAIN] = "split brain: another node held the VIP too",
+        [REASON_RETIRED] = "the VIP was no longer configured on this node",
+        [REASON_UNVERIFIED] = "the holder did not reply to probes of the VIP",
+        [REASON_VERIFIED] = "the holder replied to probes of the VIP",
+        [REASON_PROXIED] = "a proxy replied to probes, or ping was filtered",
+        [REASON_GROUP] = "another VIP of its group was on another node",
+        [REASON_SERVICE_STARTED] = "the service started",
+        [REASON_PRESERVED_HERE] = "this node kept serving its open connections",
+        [REASON_PRESERVED_ELSEWHERE] = "a former holder still served connections",
+        [REASON_PRESERVED_NEEDS_VIP] = "a service on this node needed the VIP for new sockets",
+        [REASON_PRESERVED_UNREACHED] = "the holder did not forward their packets",
+        [REASON_PRESERVED_OWN] = "this node took the VIP back",
+        [REASON_PRESERVED_REFUSED] = "this host could not keep connections",
+        [REASON_PRESERVED_NOWHERE] = "no reachable former holder had connections left",
+        [REASON_PRESERVED_RELEASED] = "this node no longer held the VIP",
+    };
+
+    return texts[reason] != nullptr && strcmp(why, reason_text(reason)) == 0 ? texts[reason] : why;
+}
+
 static const char *or_nobody(const char *name)
 {
     return name != nullptr ? name : "nobody";
@@ -252,10 +299,10 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
         return;
     } else if (conf->vips[vip].pool != 0 && !(has_check && check->role) &&
                lacks_container(cause, former, next)) {
-        set_cause(cause, REASON_NO_CONTAINER, "no container%s%s is ready on %s",
+        set_cause(cause, REASON_NO_CONTAINER, "no container%s%s was ready on %s",
                   move->service[0] != '\0' ? " of service " : "", move->service, name);
     } else if (has_check && check->role) {
-        set_cause(cause, REASON_ROLE_LOST, "role check %s no longer passes on %s", check->name,
+        set_cause(cause, REASON_ROLE_LOST, "role check %s no longer passed on %s", check->name,
                   name);
     } else if ((record->flags & RECORD_DRAINED) != 0 || former->drained != 0) {
         set_cause(cause, REASON_HOLDER_DRAINED, "%s was drained%s", name,
@@ -264,18 +311,18 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
         if (has_check && check->weight == 0)
             set_cause(cause, REASON_CHECK_FAILED, "check %s failed on %s", check->name, name);
         else
-            set_cause(cause, REASON_HOLDER_UNHEALTHY, "%s is unhealthy", name);
+            set_cause(cause, REASON_HOLDER_UNHEALTHY, "%s became unhealthy", name);
     } else if (next != nullptr && next->shortfall < former->shortfall &&
                former->shortfall != SHORTFALL_UNTESTED) {
         set_cause(cause, REASON_BETTER_CONTAINER, "the container on %s %s", name,
-                  (former->shortfall & SHORTFALL_CRASH_LOOP) != 0 ? "keeps exiting"
-                  : former->shortfall == SHORTFALL_DOUBTFUL       ? "has just crashed"
-                                                                  : "answers on fewer ports");
+                  (former->shortfall & SHORTFALL_CRASH_LOOP) != 0 ? "kept exiting"
+                  : former->shortfall == SHORTFALL_DOUBTFUL       ? "had just crashed"
+                                                                  : "answered on fewer ports");
     } else if (next != nullptr && (next->take & TAKE_OWN) != 0) {
         set_cause(cause, REASON_TAKEN, "an operator took the VIP to %s",
                   conf->nodes[move->to].name);
     } else if (former->ready == VIP_READY_NO) {
-        set_cause(cause, REASON_HOLDER_NOT_READY, "%s can no longer hold the VIP", name);
+        set_cause(cause, REASON_HOLDER_NOT_READY, "%s could no longer hold the VIP", name);
     } else if (next != nullptr && next->priority == former->priority && conf->spread) {
         set_cause(cause, REASON_SPREAD, "%s had more than its share of the VIPs", name);
     } else if (next == nullptr || next->priority <= former->priority) {
@@ -285,7 +332,7 @@ static void explain_switchover(const struct conf *conf, uint8_t vip, const struc
         set_cause(cause, REASON_CHECK_FAILED, "check %s failed on %s and lowered its priority",
                   check->name, name);
     } else {
-        set_cause(cause, REASON_PREFERRED, "%s has a higher priority than %s",
+        set_cause(cause, REASON_PREFERRED, "%s had a higher priority than %s",
                   conf->nodes[move->to].name, name);
     }
 }

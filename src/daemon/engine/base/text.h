@@ -41,6 +41,10 @@ const char *text_error(int32_t error);
 void text_reason(const struct change *change, const char *why, const char *detail,
                  char text[static TEXT_MAX / 2]);
 
+/* Returns `why` for a record that is read later: in the past tense, if it is the core's text for
+ * `reason`. That text also describes present states. */
+const char *text_past(enum reason reason, const char *why);
+
 /* Why a change has happened. Either text may be empty. */
 struct explanation {
     const char *why;    /* such as "the interface went down" */

@@ -71,7 +71,7 @@ static void note_loss(struct engine *engine, const struct change *change, struct
     if (move->kind == MOVE_APPARENT) {
         cause->reason = engine->step.cannot_send ? REASON_MUTE : REASON_LINK;
         (void)snprintf(cause->text, sizeof cause->text,
-                       "this node's own network went down, so it cannot hear the holder");
+                       "this node's own network went down, so it could not hear the holder");
     }
     if (move->kind == MOVE_FAILOVER)
         count_failover(engine, change, cause->reason);
@@ -95,7 +95,7 @@ static bool note_holder(struct engine *engine, const struct change *change, stru
     } else if (move->kind == MOVE_APPARENT && change->to != NODE_NONE &&
                engine->core_config.nodes[change->to].id == move->former) {
         cause->reason = REASON_HEARD;
-        (void)snprintf(cause->text, sizeof cause->text, "%s has kept the VIP, and is heard again",
+        (void)snprintf(cause->text, sizeof cause->text, "%s kept the VIP, and was heard again",
                        text_node(&engine->conf, change->to));
     } else {
         return true;

@@ -65,6 +65,7 @@ void events_pack_entry(const struct events_entry *entry, const struct conf *conf
         fields.reason = entry->cause->text;
         fields.reason_code = reason_code(entry->cause->reason);
     }
+    fields.reason = text_past(change->reason, fields.reason);
     events_pack_fields(&fields, entry->wall_ms, pack);
 }
 

@@ -205,7 +205,7 @@ static void test_an_event_has_every_key_that_is_documented(void **)
           "Operation not permitted", "null", "null", "null"}},
         {&answered,
          {time, "state", "ingress", "null", "claiming", "standby",
-          "no peer is heard, and a host answers for the VIP", "null", "02:00:5e:10:00:ff", "null",
+          "no peer was heard, and a host answered for the VIP", "null", "02:00:5e:10:00:ff", "null",
           "null"}},
         {&check,
          {time, "check", "null", "null", "ok", "failed", "the check failed", "null", "null",

@@ -5,6 +5,7 @@
 #include "shared/client.h"
 #include "shared/marks.h"
 #include "status/problems.h"
+#include "status/status_notes.h"
 #include "text/buffer.h"
 #include "text/utf8.h"
 
@@ -134,6 +135,17 @@ static void set_facts(struct upstream *upstream, json_t *facts)
     upstream->changed(upstream->arg);
 }
 
+static void add_notes(const struct upstream *upstream, json_t *facts)
+{
+    struct snapshot *snapshot = snapshot_parse(facts);
+
+    if (snapshot == nullptr)
+        return;
+    snapshot->socket = upstream->socket;
+    status_write_notes(snapshot, facts);
+    snapshot_free(snapshot);
+}
+
 static void on_facts(struct upstream *upstream, json_t *facts)
 {
     struct problems problems;
@@ -141,6 +153,7 @@ static void on_facts(struct upstream *upstream, json_t *facts)
     problems_find(facts, upstream->socket, &problems);
     problems_write(&problems, facts);
     problems_deinit(&problems);
+    add_notes(upstream, facts);
     set_facts(upstream, facts);
 }
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 vg_library(status
-  SOURCES command.c perfdata.c status_notes.c
+  SOURCES command.c notes_sink.c perfdata.c status_notes.c
           problems/problems.c problems/problems_conflict.c
           problems/problems_node.c problems/problems_outage.c problems/problems_pool.c
           problems/problems_redundancy.c problems/problems_view.c problems/problems_vip.c

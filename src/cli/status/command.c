@@ -7,6 +7,7 @@
  *   command              prints the problems and the tables, or everything as JSON
  *   perfdata             the performance data for Nagios
  *   status_notes         what an operator should know, but need not fix at once
+ *   notes_sink           prints a note, or lists it for the page
  *
  * problems/: decides what is wrong, and what to do about it
  *   problems             runs the rules; the rules about this node itself
@@ -39,7 +40,7 @@
 #include "status/advice.h"
 #include "status/pool.h"
 #include "status/problems.h"
-#include "status_notes.h"
+#include "status/status_notes.h"
 #include "text/secret.h"
 #include "text/utf8.h"
 
@@ -519,12 +520,14 @@ static int show(const char *socket, const struct style *style, FILE *err)
     problems_judge(facts, &problems);
     problems_write(&problems, facts->json);
     code = (int)problems.status;
-    if (style->json)
+    if (style->json) {
+        status_write_notes(facts, facts->json);
         print_json(facts->json, style);
-    else if (style->perfdata)
+    } else if (style->perfdata) {
         print_with_perfdata(facts, &problems, style);
-    else
+    } else {
         print_text(facts, &problems, style);
+    }
     if (style->watch && !style->redraw && !style->json)
         (void)fputc('\n', style->out);
     problems_deinit(&problems);

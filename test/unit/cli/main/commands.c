@@ -242,7 +242,8 @@ static void test_json_begins_with_the_verdict_and_keeps_unknown_keys(void **)
                                  "  ],\n"
                                  "  \"interval_ms\": 200,\n"
                                  "  \"node\": \"swarm-1\",\n"
-                                 "  \"new key\": 0.3\n"
+                                 "  \"new key\": 0.3,\n"
+                                 "  \"vip_notes\": []\n"
                                  "}\n");
     run_free(&run);
     msgpack_sbuffer_destroy(&facts.buffer);

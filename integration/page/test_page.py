@@ -83,6 +83,18 @@ const clipped = [...document.querySelectorAll('#vips, #vips *')]
 facts = real;
 show();
 return clipped"""
+# Gives every name that length, and lists the tables that are then wider than their card.
+OVERFLOW = """const real = facts;
+const lengthen = name => name.padEnd(arguments[0], 'x');
+facts = JSON.parse(JSON.stringify(real).replace(/\\b(n\\d|web)\\b/g, lengthen));
+facts.nodes[0].path = 'relayed';
+facts.nodes[0].addresses.push('fd00:1234:5678:9abc:def0:1234:5678:9abc/128');
+show();
+const wide = [...document.querySelectorAll('.card')]
+    .filter(card => card.scrollWidth > card.clientWidth).map(card => card.innerText);
+facts = real;
+show();
+return wide"""
 # The number of lines of each duration, at many widths.
 WRAPPED = """const found = [];
 for (let width = 200; width < 420; width += 3) {
@@ -353,6 +365,86 @@ def test_a_priority_for_one_vip_is_shown(make_cluster, serve, browser):
     cluster.start()
     browser.open(serve(cluster["n1"]).url)
     browser.wait_text("#nodes", r"(?s)\b200\s+n2.*\b150 \(db.250\)")
+
+
+def assert_shows_the_notes(browser, node, count):
+    """Compares words, because the page has code and a button in place of quotes."""
+    def words(text):
+        return " ".join(re.sub(r"['`]|Copy|[\d.]+ m?s\b", "", text).split())
+
+    printed = re.findall(r"(?m)^Note: .*(?:\n  Fix: .*)?", node.tool("status").stdout)
+    shown = browser.run("""return [...document.querySelectorAll('#vips .note')].map(one =>
+        [...one.children].map(line => line.textContent).join(' '))""")
+    assert len(shown) == count
+    assert sorted(map(words, shown)) == sorted(map(words, printed))
+
+
+@pytest.mark.parametrize("count", [1, 3])
+@timing.sensitive()
+def test_a_vip_that_stays_says_why_and_its_command_moves_it(make_cluster, serve, browser, count):
+    vips = {f"v{i}": {"address": [f"10.77.0.{110 + i}"]} for i in range(count - 1)}
+    cluster = make_cluster(2, hook=["/bin/true"], vip=vips).start()
+    cluster.settle("n1")
+    cluster["n1"].drain()
+    cluster.wait_holder("n2")
+    cluster["n1"].undrain()
+    browser.open(serve(cluster["n1"]).url)
+    browser.wait_text("#vips li" if count == 1 else "#vips", "n1 is preferred, but does not take")
+    assert_shows_the_notes(browser, cluster["n1"], 1)
+    browser.driver.find_element("css selector", "#vips .note button").click()
+    browser.wait_text("#vips .note button", "^Copied$")
+    assert cluster["n1"].tool(*browser.text("#vips .note code").split()[1:]).returncode == 0
+    browser.wait_text("#vips", "n1 has taken")
+    cluster.wait_agreed("n1")
+    browser.wait_text("#vips", "^(?!(?s:.*)(n1 is preferred|not held there))")
+    assert_shows_the_notes(browser, cluster["n1"], 1)
+    assert browser.complaints() == []
+
+
+@timing.sensitive()
+def test_long_names_fit_the_table_of_nodes_which_names_a_drained_vip(three, page):
+    assert three["n2"].tool("drain", "--vip", "web").returncode == 0
+    page.wait_text("#nodes", "alive, drained for web")
+    page.wait_text("#vips li", "n2 is drained for VIP web, for .*, by root")
+    for width in (360, 865, 900, 1200):
+        page.width(width)
+        for length in (41, 63):
+            assert page.run(OVERFLOW, length) == [], (width, length)
+
+
+@timing.sensitive()
+def test_lacking_a_role_is_no_failure(make_cluster, serve, browser):
+    primary = {"exec": ["/bin/sh", "-c", "test $VIPGOSSIP_NODE = n1"], "role": True}
+    cluster = make_cluster(2, check={"primary": primary})
+    cluster.start("n1").wait_holder("n1")
+    cluster.start("n2").settle("n1")
+    for name in ("n1", "n2"):
+        browser.open(serve(cluster[name]).url)
+        browser.wait_text("#events", "Role check primary does not pass" if name == "n2"
+                          else "Check primary passed")
+        browser.wait_text("#detail", "No other node is ready")
+        assert "failed" not in browser.text()
+        assert browser.run("return document.querySelectorAll('.bad').length") == 0
+
+
+@timing.sensitive()
+def test_a_role_check_that_cannot_run_is_a_failure(make_cluster, serve, browser):
+    cluster = make_cluster(1, check={"primary": {"exec": ["/bin/sh", "-c", "absent"],
+                                                 "role": True}}).start()
+    browser.open(serve(cluster["n1"]).url)
+    browser.wait_text("#nodes", "check primary failed")
+    browser.wait_text("#events", "Check primary failed")
+
+
+@pytest.mark.two_holders("a partition")
+@timing.sensitive()
+def test_a_healed_partition_is_in_the_past_tense(three, page):
+    three.net.isolate("n1")
+    page.wait_text("#vips", "held by n2")
+    three.net.heal()
+    three.settle("n1")
+    page.wait_text("#vips", r"held by n1\s+last change .* ago: a higher-ranked node held the VIP")
+    assert "holds the VIP" not in page.text() + three["n2"].tool("status").stdout
 
 
 @timing.sensitive()

@@ -80,6 +80,48 @@ def test_a_button_keeps_the_focus_when_another_problem_takes_the_headline(make_c
     assert "on n3" in browser.run("return chosen.closest('li').innerText")
 
 
+def restart(serve, browser, server, node):
+    assert server.close() == 0
+    browser.wait_text("#headline", "^vipgossip serve is not responding$")
+    again = serve(node, port=server.port)
+    browser.wait_text("#live", "^live$")
+    return again
+
+
+@timing.sensitive()
+def test_the_timeline_keeps_the_focus_while_the_server_restarts(make_cluster, serve, browser):
+    vips = {f"v{i}": {"address": [f"10.77.0.{110 + i}"]} for i in range(4)}
+    cluster = make_cluster(2, vip=vips).start()
+    cluster.settle("n1")
+    cluster["n1"].drain()
+    server = serve(cluster["n2"])
+    browser.open(server.url)
+    browser.wait_text("#lanes", "1 more VIP")
+    browser.run(FOCUS, "#lanes .more")
+    # The status may return before the events, so this must not hide the timeline either.
+    assert not browser.run("eventsLost = 'lost'; show(); return at('lanes').hidden")
+    restart(serve, browser, server, cluster["n2"])
+    assert browser.run(HAS_FOCUS)
+    assert browser.complaints() == []
+
+
+@timing.sensitive()
+def test_further_problems_stay_open_and_focused_while_the_server_restarts(make_cluster, serve,
+                                                                          browser):
+    checks = {f"c{i}": {"exec": ["/bin/false"], "weight": -1} for i in range(5)}
+    cluster = make_cluster(1, check=checks).start()
+    server = serve(cluster["n1"])
+    browser.open(server.url)
+    browser.wait_text("#problems summary", "more problem")
+    browser.run(FOCUS, "#problems summary")
+    for is_open in (True, False):
+        browser.driver.switch_to.active_element.send_keys("\n")
+        server = restart(serve, browser, server, cluster["n1"])
+        assert browser.run("""const one = document.activeElement;
+            return one.matches('#problems summary') && [one.parentNode.open]""") == [is_open]
+    assert browser.complaints() == []
+
+
 @timing.sensitive()
 def test_earlier_events_stay_open_and_focused_while_the_server_restarts(three, serve, browser):
     for _ in range(6):

@@ -18,6 +18,9 @@ function make(name, attributes, ...children) {
   return element;
 }
 
+/* The style is copied as a property, and only the reader opens or closes a fold. */
+const isCopied = attribute => attribute !== 'style' && attribute !== 'open';
+
 /* Makes `old` equal to `next`, and touches only what differs. */
 function morph(old, next, keyed) {
   if (old.nodeType === Node.TEXT_NODE) {
@@ -25,9 +28,9 @@ function morph(old, next, keyed) {
     return old;
   }
   for (const { name } of [...old.attributes])
-    if (name !== 'style' && name !== 'open' && !next.hasAttribute(name)) old.removeAttribute(name);
+    if (isCopied(name) && !next.hasAttribute(name)) old.removeAttribute(name);
   for (const { name, value } of next.attributes)
-    if (name !== 'style' && old.getAttribute(name) !== value) old.setAttribute(name, value);
+    if (isCopied(name) && old.getAttribute(name) !== value) old.setAttribute(name, value);
   if (old.style.cssText !== next.style.cssText) old.style.cssText = next.style.cssText;
   arrange(old, [...next.childNodes], keyed);
   return old;
@@ -49,15 +52,32 @@ function arrange(parent, children, keyed) {
   });
 }
 
+let awaited = null; // { root, key } of a focused control that a disconnection has removed
+
+const keyOf = control => control.closest('[data-key]')?.dataset.key;
+
+/* Returns the awaited control once it is back, unless the reader has moved on. */
+function takeAwaited(root) {
+  if (awaited?.root !== root) return null;
+  const controls = [...root.querySelectorAll('button, summary')];
+  const found = controls.find(control => keyOf(control) === awaited.key);
+  const hasMovedOn = document.activeElement !== document.body;
+  if (found || hasMovedOn || !(lost || eventsLost)) awaited = null;
+  return hasMovedOn ? null : found;
+}
+
 /* Updates the content of `root`. The focus, the selection and an open fold stay with their subject,
  * and a screen reader hears only what is new. Every control needs a `data-key` that says what it
  * does, so that it never turns into another one. */
 function fill(root, children) {
-  const focused = root.contains(document.activeElement) ? document.activeElement : null;
+  const before = root.contains(document.activeElement) ? document.activeElement : null;
+  const key = before && keyOf(before);
   const keyed = new Map();
   for (const old of root.querySelectorAll('[data-key]'))
     keyed.set(old.dataset.key, [...(keyed.get(old.dataset.key) ?? []), old]);
   arrange(root, present(children), keyed);
+  if (before && !before.isConnected && (lost || eventsLost)) awaited = { root, key };
+  const focused = before ?? takeAwaited(root);
   if (!focused?.isConnected || focused === document.activeElement) return;
   /* The element has moved, perhaps into a fold. */
   if (!focused.matches('summary')) focused.closest('details')?.setAttribute('open', '');
@@ -93,17 +113,23 @@ const badge = (tone, words) =>
 const unbroken = words =>
   words.split(DURATION).map((part, i) => (i % 2 ? make('span', { class: 'whole' }, part) : part));
 
+const opened = new Set(); // the keys of the lists and folds that are shown in full
+
 /* A list whose items beyond `most` are folded away. */
 function folded(tag, items, most, noun) {
   const rest = items.slice(most);
   const summary = make('summary', null, count(rest.length, noun));
+  const attributes = { 'data-key': noun, open: opened.has(noun) };
   return [
     make(tag, null, items.slice(0, most)),
-    rest.length > 0 && make('details', { 'data-key': noun }, summary, make(tag, null, rest)),
+    rest.length > 0 && make('details', attributes, summary, make(tag, null, rest)),
   ];
 }
 
-const opened = new Set(); // the keys of the lists that are shown in full
+function noteFold({ target }) {
+  if (target.open) opened.add(target.dataset.key);
+  else opened.delete(target.dataset.key);
+}
 
 /* A button that shows the rest of a list, and hides it again. */
 function opener(key, words) {

@@ -44,9 +44,14 @@ const TITLES = {
     if (to === 'left') return ['idle', `${node} left`];
     return [{ dead: 'bad', alive: 'good' }[to] || 'idle', `${node} is ${to}`];
   },
-  check({ check, to, reason_code }) {
+  check({ check, from, to, reason_code, detail }) {
     if (reason_code === 'check_cleared') return ['idle', `Failure of check ${check} cleared`];
     if (reason_code === 'check_retried') return ['idle', `Check ${check} is tried again`];
+    const now = checkNamed(check);
+    const couldNotRun = now?.error && now.detail === detail;
+    const lacks = from === 'ok' ? 'no longer passes' : 'does not pass';
+    if (reason_code === 'check_failed' && now?.role && !couldNotRun)
+      return ['idle', `Role check ${check} ${lacks}`];
     const [tone, verb] = { ok: ['good', 'passed'], failed: ['bad', 'failed'] }[to] || ['idle'];
     return [tone, `Check ${check} ${verb || 'has no result'}`];
   },

@@ -7,6 +7,7 @@ const here = () => (facts && facts.node) || 'this host';
 const holdersOf = vip => ((vip.holders || []).length > 1 ? vip.holders : present([vip.holder]));
 const heldBy = node => facts.vips.filter(vip => holdersOf(vip).includes(node.name));
 const isLive = node => ['alive', 'suspect'].includes(node.state);
+const checkNamed = name => facts.checks.find(check => check.name === name);
 const addressOf = vip => vip.addresses[0].split('/')[0];
 
 const isUnprotected = vip => vip.verdict === 'unprotected';
@@ -50,7 +51,7 @@ function sorted(vips) {
   return [...vips].sort((one, other) => rank(one) - rank(other));
 }
 
-/* Returns the tone of a node, and its state in the words of `vipgossip status`. */
+/* Returns the tone of a node, and its state in words. */
 function judgeNode(node) {
   if (node.state === 'dead' && facts.isolated)
     return { tone: 'lost', words: 'not heard' };
@@ -58,13 +59,16 @@ function judgeNode(node) {
     return { tone: { dead: 'bad', left: 'idle' }[node.state] || 'warn', words: node.state };
   const unhealthy = node.healthy === false || (node.unhealthy_vips || []).length > 0;
   const drained = node.drained || (node.drained_vips || []).length > 0;
-  const words = present([
+  const some = (state, vips) => [`${state} for `, shortList(vips, `${node.name} ${state}`)];
+  const words = [
     node.state,
-    unhealthy && (node.healthy === false ? 'unhealthy' : 'partly unhealthy'),
-    drained && (node.drained ? 'drained' : 'partly drained'),
+    unhealthy && (node.healthy === false ? 'unhealthy' : some('unhealthy', node.unhealthy_vips)),
+    drained && (node.drained ? 'drained' : some('drained', node.drained_vips)),
     node.doubled && 'duplicate',
     node.config === 'differs' && 'configuration differs',
-  ]).join(', ');
+  ]
+    .filter(Boolean)
+    .map((one, i) => [i > 0 && ', ', one]);
   if (node.doubled) return { tone: 'bad', words };
   if (unhealthy || node.state === 'suspect' || node.config === 'differs')
     return { tone: 'warn', words };

@@ -102,7 +102,7 @@ async function refresh() {
 /* Shows the events of a stream once it has repeated those that are shown, or has no more. Part of
  * the history would remove lines, with their focus. */
 function adopt(received) {
-  const take = () => ([events, eventsLost] = [received, '']);
+  const take = () => ([events, eventsLost, eventsUntil] = [received, '', Date.now() + wall]);
   clearTimeout(adopt.soon);
   if (events === received || received.at(-1).at >= (events.at(-1)?.at ?? 0)) {
     take();
@@ -123,6 +123,7 @@ async function readEvents(signal, onData) {
   let rest = '';
   for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
     onData();
+    if (!eventsLost) eventsUntil = Date.now() + wall;
     const lines = (rest + chunk.value).split('\n');
     rest = lines.pop();
     for (const line of lines.filter(one => one.startsWith('data:'))) {
@@ -165,7 +166,8 @@ document.addEventListener('freeze', () => {
   lost = lostFor('the browser has paused this tab');
   show();
 });
-at('problems').addEventListener('click', copy);
+document.addEventListener('click', copy);
 document.addEventListener('click', toggle);
+document.addEventListener('toggle', noteFold, { capture: true }); // it does not bubble
 refresh();
 follow();

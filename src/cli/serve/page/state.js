@@ -12,3 +12,4 @@ let wall = 0; // how far the clock of the daemon's host is ahead of the browser'
 let lost = null; // { problem, remedy }, as lists of parts, while there is no current status
 let events = [];
 let eventsLost = ''; // why `events` may lack the latest ones
+let eventsUntil = 0; // when `events` was last known to be complete, by the daemon's clock

@@ -2,13 +2,8 @@
 /* The present state: VIPs, nodes, broken network paths and checks. */
 const note = words => Boolean(words) && make('div', { class: 'small soft' }, unbroken(words));
 const fact = (name, words) => make('div', null, make('dt', null, name), make('dd', null, words));
-const COUNT_CAPPED = 65534; /* that many connections, or more */
 
 function vipFacts(vip) {
-  const kept = Object.entries((vip.kept_connections || {}).elsewhere || {}).map(
-    ([node, number]) =>
-      `${number >= COUNT_CAPPED ? 'at least ' : ''}${count(number, 'connection')} on ${node}`,
-  );
   const [reached, missed] = [vip.verified_by || [], vip.unverified_by || []];
   const missing = shortList(missed, `${vip.name} missed`);
   const isUnfit = vip.holder && vip.next && (vip.standbys === 0 || missed.includes(vip.next));
@@ -17,18 +12,11 @@ function vipFacts(vip) {
     'dl',
     { class: 'small' },
     (vip.ports || []).length > 0 && fact('Ports', vip.ports.join(', ')),
-    Boolean(vip.taken_by) &&
-      fact('Taken by', [
-        `${vip.taken_by}; to undo, run `,
-        make('code', null, `vipgossip take --release --vip ${vip.name}`),
-        ' there',
-      ]),
     fact('Next', isUnfit ? badge('warn', `${vip.next}, not ready`) : vip.next || 'no other node'),
     Number.isInteger(vip.standbys) &&
       fact('Standbys', lacksStandby ? badge('warn', '0') : String(vip.standbys)),
     reached.length > 0 && fact('Verified by', shortList(reached, `${vip.name} reached`)),
     missed.length > 0 && fact('Not reached by', badge(reached.length ? 'warn' : 'bad', missing)),
-    kept.length > 0 && fact('Kept', shortList(kept, `${vip.name} kept`, 4)),
   );
 }
 
@@ -61,6 +49,21 @@ function vipState(vip, age) {
   return [badge(tone, words), reason, note(remarks.join(' · '))];
 }
 
+/* The words are those of `vipgossip status`. A server of the previous release sends no notes. */
+function vipNotes(isWanted) {
+  return (facts.vip_notes ?? []).filter(isWanted).map(({ note: parts, remedy }) => {
+    const subject = subjectOf({ headline: parts });
+    return make(
+      'div',
+      { class: 'note', 'data-key': subject },
+      make('p', null, make('b', null, 'Note: '), prose(parts, subject)),
+      explanation({ headline: parts, remedy }),
+    );
+  });
+}
+
+const isOnlyAbout = (vip, { vips }) => vips.length === 1 && vips[0] === vip.name;
+
 function vipRow(vip, age) {
   const others = vip.addresses.slice(1).map(plain);
   const about = present([
@@ -83,11 +86,20 @@ function vipRow(vip, age) {
     ),
     make('div', null, vipState(vip, age)),
     !(facts.isolated && vip.verdict === 'unknown') && vipFacts(vip),
+    vipNotes(one => isOnlyAbout(vip, one)),
   );
 }
 
+/* A node reports a role check that does not pass like any other, but lacking a role is no failure.
+ * Only for this node is it known whether the check could run. */
+function failedCheck(node) {
+  const check = checkNamed(node.failed_check);
+  if (!node.failed_check || (check?.role && !(node.self && check.error))) return null;
+  return `check ${node.failed_check} failed`;
+}
+
 function nodeNote(node, age) {
-  if (isLive(node)) return node.failed_check && `check ${node.failed_check} failed`;
+  if (isLive(node)) return failedCheck(node);
   const isLatest = ms => ms !== null && ms < (node.last_heard_ms ?? Infinity);
   if (isLatest(node.wrong_key_ms)) return 'has a different cluster key';
   if (isLatest(node.other_cluster_ms)) return 'has a different cluster name';
@@ -156,6 +168,7 @@ function showTables(age) {
   const nodes = facts.nodes.map(node => nodeRow(node, age));
   const checks = facts.checks.map(check => checkRow(check, age));
   fill(at('vips'), [
+    vipNotes(one => !inUse().some(vip => isOnlyAbout(vip, one))),
     vips.length > 0 && folded('ul', vips, 8, 'more VIP'),
     facts.vips.some(vip => vip.pool) && make('p', { class: 'soft' }, `Free addresses: ${free}`),
   ]);

@@ -80,15 +80,16 @@ function axis(start, now) {
 }
 
 function showTimeline(now) {
+  /* Without the latest events, the last holder's lane must not go on. */
+  const end = eventsLost ? Math.min(now, eventsUntil) : now;
   const changed = sorted(inUse())
-    .map(vip => ({ vip, all: periods(vip, now).filter(one => one.to > now - HOUR) }))
+    .map(vip => ({ vip, all: periods(vip, end).filter(one => one.to > now - HOUR) }))
     .filter(({ all }) => firstChange(all) < Infinity);
   const first = Math.min(...changed.map(({ all }) => firstChange(all)));
   const start = now - (WINDOWS.find(length => first > now - 0.9 * length) || HOUR);
   const more = changed.length - TIMELINES_MAX;
   const shown = opened.has('lanes') ? changed : changed.slice(0, TIMELINES_MAX);
-  /* Without the latest events, the last holder's lane would go on. */
-  at('lanes').hidden = !changed.length || (Boolean(eventsLost) && !lost);
+  at('lanes').hidden = !changed.length;
   fill(at('lanes'), [
     shown.map(one => lanes(one, start, now)),
     axis(start, now),

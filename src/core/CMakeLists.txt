@@ -4,7 +4,7 @@ vg_library(core
           discovery/roster.c
           beat.c core.c dispatch.c receive.c reconfigure.c trim.c verdict.c view.c
           conflicts/conflict.c conflicts/conflict_probe.c conflicts/leftover.c conflicts/linkprobe.c
-          conflicts/presence.c conflicts/verify.c
+          conflicts/presence.c conflicts/stranded.c conflicts/verify.c
           holding/address.c holding/arbiter.c holding/claim.c holding/preserve.c holding/own.c
           holding/sole.c holding/split_brain.c holding/start.c holding/stop.c holding/vip.c
           holding/wait.c

@@ -27,6 +27,7 @@
  *   conflict_probe  probes for such hosts
  *   leftover        whether a silent node's kernel still has the address
  *   presence        finds the nodes that run although their heartbeats do not arrive
+ *   stranded        whether a holder that has lost its last peer is itself cut off
  *   linkprobe       tells a dead holder from a cut-off standby
  *   verify          checks that the VIP is reachable on its holder
  *
@@ -58,7 +59,7 @@
  *
  * election/: which node should hold a VIP
  *   delay           whether this node may claim or preempt yet, and why not
- *   primaries       notices several primaries, and waits for the holder's restart
+ *   primaries       finds the second primaries, which get a VIP only by a take
  *   dissent         whether this node has the same addresses for a VIP as the cluster
  *   take            VIPs that an operator has moved to a node
  *   spread          shares the VIPs evenly among equal nodes
@@ -90,6 +91,7 @@
 #include "conflicts/conflict.h"
 #include "conflicts/leftover.h"
 #include "conflicts/linkprobe.h"
+#include "conflicts/stranded.h"
 #include "conflicts/verify.h"
 #include "detection/probes.h"
 #include "detection/reach.h"
@@ -377,6 +379,7 @@ void core_step(struct core *core, const struct event *event, struct actions *ret
         run_timers(core);
     swarm_step(core);
     conflict_step(core);
+    stranded_step(core);
     linkprobe_step(core);
     leftover_step(core);
     delay_note_results(core);

@@ -11,6 +11,7 @@
 #include "detection/reach.h"
 #include "detection/suspicion.h"
 #include "election/delay.h"
+#include "election/primaries.h"
 #include "election/spread.h"
 #include "election/take.h"
 #include "health/health.h"
@@ -195,6 +196,7 @@ void dispatch_event(struct core *core, const struct event *event)
         break;
     case EVENT_RECALL:
         spread_recall(core, event->recall.vip, event->recall.held);
+        primaries_recall(core, event->recall.vip, event->recall.was_second);
         break;
     case EVENT_STOP:
         stop_begin(core);

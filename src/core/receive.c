@@ -19,7 +19,8 @@
 static bool means_the_same(const struct record *a, const struct record *b)
 {
     if (a->flags != b->flags || a->config != b->config || a->vip_count != b->vip_count ||
-        a->unheard_count != b->unheard_count || ((a->states ^ b->states) & RECORD_DEAF) != 0)
+        a->failed_check != b->failed_check || a->unheard_count != b->unheard_count ||
+        ((a->states ^ b->states) & RECORD_DEAF) != 0)
         return false;
     for (uint8_t i = 0; i < a->vip_count; i++) {
         const struct record_vip *x = &a->vips[i];
@@ -30,7 +31,7 @@ static bool means_the_same(const struct record *a, const struct record *b)
             x->service != y->service || x->waiting_since != y->waiting_since ||
             x->lease_ms != y->lease_ms || x->released_to != y->released_to ||
             x->contact.flags != y->contact.flags || (x->preserved > 0) != (y->preserved > 0) ||
-            x->shortfall != y->shortfall)
+            x->shortfall != y->shortfall || entry_is_second(x) != entry_is_second(y))
             return false;
     }
     return true;

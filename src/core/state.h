@@ -102,7 +102,8 @@ struct core {
     struct leftover leftovers[VIPS_MAX];
     struct overrides overrides[VIPS_MAX];
     struct link_report links[NODES_MAX];
-    struct mono neighbours_probed; /* when the keeper last had a neighbour to probe */
+    struct mono neighbours_probed;     /* when the keeper last had a neighbour to probe */
+    uint8_t stranded_rounds[VIPS_MAX]; /* unanswered since the last peer was lost [SPEC R67] */
 
     /* Written by: holding */
     struct arbiter arbiters[VIPS_MAX];
@@ -167,6 +168,12 @@ static inline bool entry_is_healthy(const struct record_vip *entry, uint8_t flag
 static inline bool entry_has_contact(const struct record_vip *entry, unsigned flags)
 {
     return entry != nullptr && (entry->contact.flags & flags) != 0;
+}
+
+/* Does the entry's author say that it is a second primary? `entry` may be nullptr. */
+static inline bool entry_is_second(const struct record_vip *entry)
+{
+    return entry != nullptr && entry->delay.kind == DELAY_SECOND;
 }
 
 /* Is `at` less than `span_ns` ago? A time of 0 stands for "never", and is not recent. */
@@ -238,11 +245,17 @@ static inline bool own_is_cut_off(const struct core *core, uint8_t vip)
     return (core->cut_off & BIT(vip)) != 0;
 }
 
-/* Did this node take the VIP while it heard nobody, and may it have yet to meet the holder that
- * really serves? [SPEC R67] */
+/* Did this node take or keep the VIP while it heard nobody, and may it have yet to meet the holder
+ * that really serves? [SPEC R67] */
 static inline bool own_is_isolated(const struct core *core, uint8_t vip)
 {
     return mono_before(core->now, core->arbiters[vip].isolated_until);
+}
+
+/* Is this node isolated, although it had served the VIP until then? [SPEC R67] */
+static inline bool own_is_stranded(const struct core *core, uint8_t vip)
+{
+    return own_is_isolated(core, vip) && core->arbiters[vip].stranded_at.ns != 0;
 }
 
 /* Returns why a failover waits for a silent holder, or REASON_NONE [SPEC R49, R75, R76]. */

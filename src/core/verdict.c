@@ -14,6 +14,7 @@
 #include "detection/reach.h"
 #include "election/election.h"
 #include "election/group.h"
+#include "election/primaries.h"
 #include "election/recovery.h"
 #include "health/health.h"
 #include "health/tenancy.h"
@@ -165,6 +166,8 @@ static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint
         return CAUSE_NODE_LOST;
     if (entry == nullptr)
         return CAUSE_NOT_READY;
+    if ((primaries_live_seconds(core, vip) & BIT(node)) != 0)
+        return CAUSE_SECOND_PRIMARY;
     if (entry->state == VIP_FAULT)
         return CAUSE_FAULT;
     if (entry_has_contact(entry, CONTACT_CUT_OFF) ||
@@ -177,8 +180,6 @@ static enum verdict_cause obstacle_of(const struct core *core, uint8_t vip, uint
         return CAUSE_UNHEALTHY;
     if (awaits_startup(entry))
         return CAUSE_STARTUP_DELAY;
-    if (entry->delay.kind == DELAY_RESTART)
-        return CAUSE_NOT_READY;
     /* A node that reports itself ready has its container or role, and lacks only the votes. */
     if (entry->ready != VIP_READY_NO && !tenancy_competes(entry, tenancy_owner(core, vip, 0)))
         return CAUSE_NOT_READY;
@@ -223,7 +224,8 @@ static bool is_failure(const struct core *core, const struct finding *finding)
         if (core->members[node].state != MEMBER_LEFT || members_has_crashed(core, node))
             return true;
     return finding->cause == CAUSE_FAULT || finding->cause == CAUSE_CUT_OFF ||
-           finding->cause == CAUSE_UNHEALTHY || finding->cause == CAUSE_NODE_LOST;
+           finding->cause == CAUSE_UNHEALTHY || finding->cause == CAUSE_NODE_LOST ||
+           finding->cause == CAUSE_SECOND_PRIMARY;
 }
 
 /* Only a node with a task knows that its service is global. A rebooted node has none, and so relies

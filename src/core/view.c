@@ -244,11 +244,12 @@ static bool would_get_votes(const struct core *core, uint8_t vip, uint8_t node, 
     return electorate_is_majority(core, voters);
 }
 
-struct primaries_view core_view_primaries(const struct core *core, uint8_t vip, struct mono now)
+struct primaries_view core_view_primaries(const struct core *core, uint8_t vip)
 {
     ASSERT(vip < core->config.vip_count);
-    const uint64_t nodes = primaries_find(core, vip);
-    return (struct primaries_view){nodes, nodes != 0 && primaries_have_lasted(core, vip, now)};
+    const struct primaries *state = &core->primaries[vip];
+    return (struct primaries_view){primaries_live_seconds(core, vip),
+                                   (state->beside & ~state->seconds) != 0};
 }
 
 struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
@@ -259,7 +260,7 @@ struct standby_view core_view_standbys(const struct core *core, uint8_t vip)
     const uint32_t owner = tenancy_owner(core, vip, 0);
     const uint64_t cut_off = verify_results(core, vip).unverified | reach_cut_off_nodes(core, vip);
     struct standby_view ret = {};
-    EACH_BIT (node, others & core->config.vips[vip].candidates) {
+    EACH_BIT (node, others & core->config.vips[vip].candidates & ~core->primaries[vip].seconds) {
         const struct record_vip *entry = members_entry(core, node, vip);
         if (entry == nullptr ||
             (lease_is_needed(core, vip) && !would_get_votes(core, vip, node, others)))

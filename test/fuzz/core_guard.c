@@ -121,6 +121,10 @@ static void check_change(struct core_guard *guard, const struct change *change,
         MUST(change->from == VERIFIED_NO || change->to == VERIFIED_NO);
         MUST(change->node < guard->config->node_count && change->node != guard->config->self);
         break;
+    case CHANGE_SECOND_PRIMARY:
+        MUST(change->vip < guard->config->vip_count);
+        MUST((change->from == NODE_NONE) != (change->to == NODE_NONE));
+        break;
     case CHANGE_TAKE:
         MUST(change->vip < guard->config->vip_count && change->from != change->to);
         MUST(change->to == NODE_NONE || guard->config->nodes[change->to].id != ID_NONE);

@@ -45,7 +45,7 @@ UNITS = QUORUM_UNITS | {
         "a take ignores weighted checks": {"core/election/take.c": [(
             " && !group->has_failed;", ";")]},
         "a taker waits for preempt_delay": {"core/election/delay.c": [(
-            "take_applies(core, vip, group)", "false")]},
+            "if (take_applies(core, vip, group))", "if (false)")]},
     },
     "core_spread_group": {
         "a group's second holder is overlooked": {"core/election/spread.c": [(
@@ -581,6 +581,26 @@ UNITS = QUORUM_UNITS | {
             "core->barred || own_is_deaf(core) ||", "core->barred ||")]},
         "a deaf voter counts as a spare vote": {"core/view.c": [(
             " || !hears(core, voter, node)", "")]},
+    },
+    "core_primaries": {
+        "a second primary takes a vacant VIP": {"core/election/delay.c": [(
+            "primaries_is_second(core, vip) && ", "false && ")]},
+        "a node that starts with the role gets 30 s": {"core/election/primaries.c": [(
+            "is_beside && !core->primaries[vip].has_lacked_role", "false")]},
+        "a promoted node is a second primary at once": {"core/election/primaries.c": [(
+            " && !core->primaries[vip].has_lacked_role", "")]},
+        "a second primary stays one without the role": {"core/election/primaries.c": [(
+            "if (role == ROLE_LACKED)", "if (false)")]},
+        "an old take outlasts the VIP": {"core/election/take.c": [(
+            "config->has_one_primary", "false")]},
+    },
+    "core_stranded": {
+        "a holder that was cut off wins by priority": {"core/conflicts/stranded.c": [(
+            "split_brain_on_stranded(core, vip, since);", "")]},
+        "a holder is stranded without a neighbour": {"core/conflicts/stranded.c": [(
+            "mono_reached(core->neighbours_probed,", "mono_reached(core->now,")]},
+        "a stranded holder yields to an isolated one": {"core/holding/split_brain.c": [(
+            "end_stranding(core, vip, holds);", "end_stranding(core, vip, 0);")]},
     },
     "core_linkprobe_isolation": {
         "an isolation ends without an announcement": {"core/holding/split_brain.c": [(

@@ -253,7 +253,7 @@ static void print_contact(const struct decode_text *text, const struct record_vi
                      reaches[contact->reach], contact->neighbour != 0 ? " at " : "", neighbour,
                      (contact->flags & CONTACT_IN_DOUBT) != 0 ? ", in doubt" : "",
                      (contact->flags & CONTACT_CUT_OFF) != 0 ? ", cut off" : "",
-                     (contact->flags & CONTACT_ISOLATED) != 0 ? ", taken in isolation" : "");
+                     (contact->flags & CONTACT_ISOLATED) != 0 ? ", held in isolation" : "");
 }
 
 static void print_record(const struct decode_text *text, const struct message_record *message,

@@ -83,10 +83,12 @@ static void make_room(struct view *view, const json_t *event)
 /* Appends what changed, such as "holder swarm-1 -> swarm-2". */
 static void append_change(const json_t *event, char text[static TEXT_BYTES])
 {
-    const char *nothing =
-        json_field_is(event, "kind", "holder") || json_field_is(event, "kind", "take") ? "nobody"
-        : json_field_is(event, "kind", "service")                                      ? "free"
-                                                                                       : "-";
+    const bool names_nodes = json_field_is(event, "kind", "holder") ||
+                             json_field_is(event, "kind", "take") ||
+                             json_field_is(event, "kind", "second_primary");
+    const char *nothing = names_nodes                               ? "nobody"
+                          : json_field_is(event, "kind", "service") ? "free"
+                                                                    : "-";
     const char *label =
         json_field_is(event, "kind", "state") ? "here" : json_field_text_or(event, "kind", "-");
 

@@ -18,6 +18,7 @@
  *   problems_redundancy  rules about the next failover
  *   problems_weight      the remedy for a failed check with a weight
  *   problems_outage      remedies for an outage; verdicts that no rule explains
+ *   problems_primaries   rules about second primaries
  *   problems_view        records a problem; what all rules share
  *
  * base/: the parsed status, and what the rules and other commands derive from it
@@ -218,7 +219,8 @@ static void add_reach(struct table *table, const struct snapshot_vip *vip)
 #define PLACEMENT_HEADINGS "HOLDER", "SINCE", "STATE HERE", "NEXT", "STANDBYS", "VERIFIED", "WHY"
 
 /* Adds the cells of PLACEMENT_HEADINGS. */
-static void add_placement(struct table *table, const struct snapshot_vip *vip)
+static void add_placement(struct table *table, const struct snapshot *facts,
+                          const struct snapshot_vip *vip)
 {
     const char *reason = snapshot_text_or(vip->reason, "");
     const bool is_next_unfit = vip->holder != nullptr && vip->next != nullptr &&
@@ -231,8 +233,11 @@ static void add_placement(struct table *table, const struct snapshot_vip *vip)
               snapshot_text_or(vip->holder, problems_cannot_tell(vip) ? "unknown" : "nobody"));
     table_add(table, COLOUR_NONE, "%s%s", vip->since_is_minimum ? ">" : "",
               duration_from_ms(vip->since_ms).text);
-    table_add(table, vip_state_colour(vip), "%s",
-              snapshot_text_or(snapshot_vip_states[vip->state], "-"));
+    if (vip->state == VIP_IS_STANDBY && snapshot_is_second_primary(vip, facts->node))
+        table_add(table, COLOUR_YELLOW, "second primary");
+    else
+        table_add(table, vip_state_colour(vip), "%s",
+                  snapshot_text_or(snapshot_vip_states[vip->state], "-"));
     table_add(table, is_next_unfit ? COLOUR_YELLOW : COLOUR_NONE, "%s%s",
               snapshot_text_or(vip->next, "nobody"), is_next_unfit ? " (not ready)" : "");
     if (vip->standbys >= 0)
@@ -255,7 +260,7 @@ static void print_vips(const struct snapshot *facts, const struct style *style)
             continue;
         table_add(&table, COLOUR_NONE, "%s", vip->name);
         add_addresses(&table, &vip->addresses);
-        add_placement(&table, vip);
+        add_placement(&table, facts, vip);
     }
     if (table.count > table.columns) {
         print_table(&table, optional_of_vips, style);
@@ -278,7 +283,7 @@ static void print_pools(const struct snapshot *facts, const struct style *style)
         table_add(&table, COLOUR_NONE, "%s", vip->name);
         table_add(&table, COLOUR_NONE, "%s", snapshot_text_or(vip->pool_service, "-"));
         table_add(&table, COLOUR_NONE, "%s", vip->ports.count > 0 ? pool_ports(vip).text : "-");
-        add_placement(&table, vip);
+        add_placement(&table, facts, vip);
     }
     const bool has_rows = table.count > table.columns;
     if (has_rows)

@@ -103,7 +103,7 @@ const char *delay_kind_code(unsigned kind)
         [DELAY_NONE] = "none",           [DELAY_BOOTED] = "booted",
         [DELAY_STARTED] = "started",     [DELAY_PREEMPT] = "preempt_delay",
         [DELAY_UNSTEADY] = "failed_run", [DELAY_UNCHECKED] = "unchecked",
-        [DELAY_STAYS] = "stays",         [DELAY_RESTART] = "holder_restart",
+        [DELAY_STAYS] = "stays",         [DELAY_SECOND] = "holder_restart",
     };
     return kind < DELAY_KIND_COUNT ? codes[kind] : "unknown";
 }

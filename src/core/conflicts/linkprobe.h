@@ -4,6 +4,8 @@
 #include "state.h"
 
 bool linkprobe_is_possible(const struct core *core, uint8_t vip);
+/* Does this node hold the VIP in available mode, in which the link decides between two holders? */
+bool linkprobe_contends(const struct core *core, uint8_t vip);
 /* Has the node been suspected for long enough to look for it on the link? */
 bool linkprobe_is_silent(const struct core *core, uint8_t node);
 /* Returns the time between unanswered probes for that node. */

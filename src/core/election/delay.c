@@ -4,8 +4,8 @@
  * [SPEC R53]
  *
  *   kind       ends                                            unless
- *   BOOTED     startup_delay after a boot                      an operator wants the VIP here
- *   RESTART    15 s after the holder has left (primaries.c)    the same
+ *   SECOND     when a second primary loses the role            an operator wants the VIP here
+ *   BOOTED     startup_delay after a boot                      the same
  *   STARTED    startup_delay + preempt_delay after any start   the holder has lost by a weight
  *   PREEMPT    preempt_delay after a return or a recovery      the same
  *   UNSTEADY   preempt_delay after the last failed run         a check has failed on the holder
@@ -233,6 +233,9 @@ struct delay_finding delay_find(const struct core *core, uint8_t vip,
     const struct delay_finding none = {DELAY_NONE, VIP_READY_YES, REASON_NONE, core->now};
     const uint64_t vips = group_remaining_vips(core, vip);
     struct delay_finding ret = none;
+    if (primaries_is_second(core, vip) && !take_applies(core, vip, group))
+        return (struct delay_finding){DELAY_SECOND, VIP_READY_NO, REASON_SECOND_PRIMARY,
+                                      MONO_NEVER};
     /* A VIP that a reload adds to the group must not make this node release the others. */
     EACH_BIT (other, own_may_hold(core, vip) ? 0 : vips)
         keep_later(&ret, DELAY_BOOTED, booted_ends(core, other));
@@ -240,13 +243,10 @@ struct delay_finding delay_find(const struct core *core, uint8_t vip,
         return ret;
     if (take_applies(core, vip, group))
         return none;
-    const struct delay_finding awaits_peer[] = {
-        {DELAY_RESTART, VIP_READY_NO, REASON_SECOND_PRIMARY, primaries_wait_ends(core, vip)},
-        {DELAY_STARTED, VIP_READY_NO, REASON_PREFERRED_STARTS, joint_start_ends(core, vip)},
-    };
-    for (size_t i = 0; i < ARRAY_SIZE(awaits_peer); i++)
-        if (is_pending(core, awaits_peer[i].until))
-            return awaits_peer[i];
+    const struct mono joint_ends = joint_start_ends(core, vip);
+    if (is_pending(core, joint_ends))
+        return (struct delay_finding){DELAY_STARTED, VIP_READY_NO, REASON_PREFERRED_STARTS,
+                                      joint_ends};
     EACH_BIT (other, vips)
         add_preemption_delays(core, other, &ret);
     if (!is_endless(core, &ret) && spares_holder(core, vip, group))
@@ -291,7 +291,7 @@ static bool is_noticeable(const struct core *core, uint8_t vip, const struct gro
     const uint8_t self = core->config.self;
     if (finding->kind == DELAY_NONE || (config->candidates & BIT(self)) == 0 || group->lacks_role)
         return false;
-    if (finding->kind == DELAY_BOOTED || finding->kind == DELAY_RESTART)
+    if (finding->kind == DELAY_BOOTED || finding->kind == DELAY_SECOND)
         return true;
     const uint8_t holder = election_other_holder(core, vip);
     if (holder == NODE_NONE || core->draft.vips[vip].ready == VIP_READY_NO)
@@ -310,7 +310,9 @@ struct record_delay delay_record_field(const struct core *core, uint8_t vip,
     struct record_delay ret = {};
     if (is_noticeable(core, vip, group, &finding)) {
         ret.kind = finding.kind;
-        if (!is_endless(core, &finding))
+        if (finding.kind == DELAY_SECOND)
+            ret.seconds = UINT16_MAX; /* a time shows the peers that the node has the role */
+        else if (!is_endless(core, &finding))
             ret.seconds = (uint16_t)((mono_elapsed(finding.until, core->now) - 1) / NS_PER_S + 1);
     }
     if (!entry_has_vip(&core->draft.vips[vip]))
@@ -407,7 +409,7 @@ void delay_reload(struct core *core, const struct core_reload *reload)
 /* Returns when the VIP's published countdown changes. */
 static struct mono next_second(const struct core *core, uint8_t vip)
 {
-    if (core->draft.vips[vip].delay.seconds == 0)
+    if (core->draft.vips[vip].delay.seconds == 0 || entry_is_second(&core->draft.vips[vip]))
         return (struct mono){};
     const struct group_fitness group = group_fitness(core, vip);
     const uint64_t left_ns = mono_elapsed(delay_find(core, vip, &group).until, core->now);

@@ -1,140 +1,179 @@
 // SPDX-License-Identifier: MIT
 /*
- * primaries: notices that a role which belongs on one node is on several, as when an old primary
- * returns after a failover [SPEC R168].
+ * primaries: finds the second primaries: the nodes that have a role which belongs on one node,
+ * while another node holds the VIP. An old primary that returns after a failover is one [SPEC
+ * R168].
  *
- * No node can tell which one has the current data, so this is mostly reported. But the clients have
- * been writing to the holder, and a mere restart of its daemon should not send them elsewhere. A
- * restart looks like a stop at first, so waiting for it costs an outage. Only a VIP with `preempt`
- * off pays that price.
+ * No node can tell which primary has the current data, but the clients have been writing to the
+ * holder. A second primary is therefore no standby until an operator says so. Nothing that happens
+ * to the holder changes that: a database that restarts looks like one that was demoted, and an
+ * upgrade drains the node.
+ *
+ * Only a node's own finding keeps it from the VIP. What it finds of its peers is for the reports.
  */
 #include "election/primaries.h"
 
+#include "base/outbox.h"
 #include "election/election.h"
 #include "election/group.h"
 #include "membership/members.h"
 
-/* A switchover that promotes first gives two nodes the role for less than this. */
-constexpr uint64_t SWITCHOVER_NS = 10 * NS_PER_S;
-/* A daemon that shuts down announces that this soon after it has released its VIPs. */
-constexpr uint64_t SHUTDOWN_NS = NS_PER_S;
-/* A daemon that restarts is ready again within this time. */
-constexpr uint64_t RESTART_NS = 15 * NS_PER_S;
+/* A switchover that promotes first gives two nodes the role for less than this. Redis Sentinel's
+ * takes over 10 s, and must need no operator. */
+constexpr uint64_t SWITCHOVER_NS = 30 * NS_PER_S;
+
+enum role : uint8_t {
+    ROLE_UNKNOWN, /* a check has no result yet, or the node is down */
+    ROLE_LACKED,
+    ROLE_HELD,
+};
+
+/* A check that a reload has added counts as passing, but proves nothing yet. */
+static enum role own_role(const struct core *core, uint8_t vip)
+{
+    enum role ret = ROLE_HELD;
+    EACH_BIT (check, group_checks(core, vip) & core->config.roles) {
+        if (core->health[check].state == CHECK_FAILED)
+            return ROLE_LACKED;
+        ret = core->health[check].state == CHECK_OK ? ret : ROLE_UNKNOWN;
+    }
+    return ret;
+}
 
 /* A record does not list the checks that pass, but a node without the role is never ready and
  * reports no delay. A standby is ready only for the first VIP of a group. */
-static bool has_role(const struct core *core, uint8_t vip, uint8_t node)
+static enum role peer_role(const struct core *core, uint8_t vip, uint8_t node)
 {
-    if (node == core->config.self)
-        return !group_fitness(core, vip).lacks_role;
+    if (!members_is_live(core, node))
+        return ROLE_UNKNOWN;
     EACH_BIT (other, group_vips(core, vip)) {
         const struct record_vip *entry = members_entry(core, node, other);
         if (entry != nullptr && (entry->ready != VIP_READY_NO || entry->delay.seconds != 0))
-            return true;
+            return ROLE_HELD;
     }
-    return members_entry(core, node, vip) != nullptr &&
-           election_tier(core, vip, node) == TIER_DRAINED && !members_is_trimmed(core, node) &&
-           !members_has_failed_check(core, node);
+    if (members_entry(core, node, vip) == nullptr ||
+        core->members[node].record.failed_check != ID_NONE)
+        return ROLE_LACKED;
+    return election_tier(core, vip, node) == TIER_DRAINED && !members_is_trimmed(core, node)
+               ? ROLE_HELD
+               : ROLE_UNKNOWN;
 }
 
-/* A holder that has lost the role releases the VIP to the first node that has it, so it counts. */
-uint64_t primaries_find(const struct core *core, uint8_t vip)
+/* Returns the nodes that have a VIP of the group. This node's draft may be a step behind. */
+static uint64_t nodes_with_group(const struct core *core, uint8_t vip)
 {
-    const struct core_vip *config = &core->config.vips[vip];
-    const uint64_t holders = config->has_one_primary ? members_receiving_holders(core, vip) : 0;
-    uint64_t ret = holders;
-    EACH_BIT (node, holders != 0 ? members_live(core) & config->candidates & ~holders : 0)
-        ret |= has_role(core, vip, node) ? BIT(node) : 0;
-    return (ret & (ret - 1)) != 0 ? ret : 0;
+    const uint64_t self = BIT(core->config.self);
+    const unsigned states = IN_STATE(VIP_HOLDING) | IN_STATE(VIP_RELEASING);
+    uint64_t ret = 0;
+    EACH_BIT (other, group_vips(core, vip)) {
+        ret |= members_in_states(core, other, states) & ~self;
+        ret |= core->arbiters[other].in_kernel ? self : 0;
+    }
+    return ret;
 }
 
-bool primaries_have_lasted(const struct core *core, uint8_t vip, struct mono now)
+/* Is the node known to be a second primary before SWITCHOVER_NS have passed? A node that has had
+ * the role ever since its start was not promoted just now. */
+static bool needs_no_timer(const struct core *core, uint8_t vip, uint8_t node, bool is_beside)
 {
-    const struct primaries *state = &core->primaries[vip];
-    return state->are_several && mono_elapsed(now, state->since) >= SWITCHOVER_NS;
+    if (node == core->config.self)
+        return is_beside && !core->primaries[vip].has_lacked_role;
+    return entry_is_second(members_entry(core, node, vip));
 }
 
-/* Does the live peer's record show that it would have lost the VIP anyway? */
-static bool has_stepped_down(const struct core *core, uint8_t vip, uint8_t node)
-{
-    if (members_entry(core, node, vip) == nullptr || election_tier(core, vip, node) == TIER_DRAINED)
-        return true;
-    EACH_BIT (check, group_checks(core, vip))
-        if (core->config.checks[check].weight == 0 &&
-            core->config.checks[check].id == core->members[node].record.failed_check)
-            return true;
-    return false;
-}
-
-/* Within a step, this node's record may be composed before primaries_step() sees the vacancy. */
-static struct mono vacant_since(const struct core *core, uint8_t vip)
-{
-    return core->primaries[vip].is_vacant ? core->primaries[vip].vacant_since : core->now;
-}
-
-struct mono primaries_wait_ends(const struct core *core, uint8_t vip)
-{
-    const struct primaries *state = &core->primaries[vip];
-    if (!state->is_second || core->arbiters[vip].state != VIP_STANDBY ||
-        members_receiving_holders(core, vip) != 0)
-        return (struct mono){};
-    const struct member *member = &core->members[state->holder];
-    if (member->state == MEMBER_LEFT)
-        return mono_add(vacant_since(core, vip), RESTART_NS);
-    if (!members_is_live(core, state->holder) || has_stepped_down(core, vip, state->holder))
-        return (struct mono){};
-    return mono_add(vacant_since(core, vip),
-                    member->incarnation != state->incarnation ? RESTART_NS : SHUTDOWN_NS);
-}
-
-/* A node that has had the role ever since its start was not promoted just now. */
-static void note_several(struct core *core, uint8_t vip, uint64_t nodes)
+static void judge_node(struct core *core, uint8_t vip, uint8_t node, enum role role)
 {
     struct primaries *state = &core->primaries[vip];
-    const uint8_t holder = election_other_holder(core, vip);
-    state->since = state->are_several ? state->since : core->now;
-    state->are_several = true;
-    state->is_vacant = false;
-    state->is_second = !core->config.vips[vip].preempt && holder != NODE_NONE &&
-                       (nodes & BIT(core->config.self)) != 0 &&
-                       (!state->has_lacked_role || primaries_have_lasted(core, vip, core->now));
-    if (state->is_second) {
-        state->holder = holder;
-        state->incarnation = core->members[holder].incarnation;
-    }
+    const bool is_beside =
+        role == ROLE_HELD && (members_receiving_holders(core, vip) & ~BIT(node)) != 0;
+    if (is_beside && (state->beside & BIT(node)) == 0)
+        state->since[node] = core->now;
+    state->beside = is_beside ? state->beside | BIT(node) : state->beside & ~BIT(node);
+    if (role == ROLE_LACKED)
+        state->seconds &= ~BIT(node);
+    else if (role == ROLE_HELD &&
+             (needs_no_timer(core, vip, node, is_beside) ||
+              (is_beside && mono_elapsed(core->now, state->since[node]) >= SWITCHOVER_NS)))
+        state->seconds |= BIT(node);
+}
+
+static enum role role_of(const struct core *core, uint8_t vip, uint8_t node)
+{
+    return node == core->config.self ? own_role(core, vip) : peer_role(core, vip, node);
+}
+
+/* Reports one change at a time, because a step has room for only so many. */
+static void report_change(struct core *core, uint8_t vip)
+{
+    struct primaries *state = &core->primaries[vip];
+    const uint8_t node = (uint8_t)__builtin_ctzll(state->seconds ^ state->reported);
+    const bool begins = (state->seconds & BIT(node)) != 0;
+    const enum reason end =
+        role_of(core, vip, node) == ROLE_LACKED ? REASON_DEMOTED : REASON_SECOND_NO_MORE;
+    outbox_change(core, &(struct change){.type = CHANGE_SECOND_PRIMARY,
+                                         .vip = vip,
+                                         .node = NODE_NONE,
+                                         .from = begins ? NODE_NONE : node,
+                                         .to = begins ? node : NODE_NONE,
+                                         .reason = begins ? REASON_SECOND_PRIMARY : end});
+    state->reported ^= BIT(node);
 }
 
 static void step_vip(struct core *core, uint8_t vip)
 {
+    const struct core_vip *config = &core->config.vips[vip];
     struct primaries *state = &core->primaries[vip];
-    const struct group_fitness group = group_fitness(core, vip);
-    const uint64_t nodes = primaries_find(core, vip);
-    state->has_lacked_role |= group.lacks_role && !group.is_pending;
-    if (nodes != 0) {
-        note_several(core, vip, nodes);
-        return;
-    }
-    state->vacant_since = vacant_since(core, vip);
-    state->is_vacant = true;
-    /* The episode outlasts a restart, so that a second restart is no less safe. */
-    if (group.lacks_role || !mono_before(core->now, primaries_wait_ends(core, vip)))
-        *state = (struct primaries){.has_lacked_role = state->has_lacked_role};
+    const uint64_t others =
+        config->has_one_primary ? config->candidates & ~nodes_with_group(core, vip) : 0;
+    if (config->has_one_primary)
+        state->has_lacked_role |= own_role(core, vip) == ROLE_LACKED;
+    state->beside &= others;
+    state->seconds &= others;
+    EACH_BIT (node, others)
+        judge_node(core, vip, node, role_of(core, vip, node));
+    if (state->seconds != state->reported)
+        report_change(core, vip);
 }
 
 void primaries_step(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
-        if (core->config.vips[vip].has_one_primary)
-            step_vip(core, vip);
+        step_vip(core, vip);
+}
+
+bool primaries_is_second(const struct core *core, uint8_t vip)
+{
+    EACH_BIT (other, core->config.vips[vip].has_one_primary ? group_vips(core, vip) : 0)
+        if ((core->primaries[other].seconds & BIT(core->config.self)) != 0)
+            return true;
+    return false;
+}
+
+uint64_t primaries_live_seconds(const struct core *core, uint8_t vip)
+{
+    return core->primaries[vip].seconds & members_live(core);
+}
+
+void primaries_recall(struct core *core, uint8_t vip, bool was_second)
+{
+    struct primaries *state = &core->primaries[vip];
+    const uint64_t self = BIT(core->config.self);
+    if (was_second == state->is_recalled)
+        return;
+    state->is_recalled = was_second;
+    state->seconds = was_second ? state->seconds | self : state->seconds & ~self;
+    state->reported = was_second ? state->reported | self : state->reported & ~self;
 }
 
 void primaries_reload(struct core *core, const struct core_reload *reload)
 {
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
         struct primaries *state = &core->primaries[vip];
-        if ((reload->vips & BIT(vip)) != 0 || !core->config.vips[vip].has_one_primary)
+        if ((reload->vips & BIT(vip)) != 0)
             *state = (struct primaries){};
-        state->is_second &= (reload->nodes & BIT(state->holder)) == 0;
+        state->beside &= ~reload->nodes;
+        state->seconds &= ~reload->nodes;
+        state->reported &= ~reload->nodes;
     }
 }
 
@@ -143,11 +182,10 @@ struct mono primaries_deadline(const struct core *core)
     struct mono ret = MONO_NEVER;
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         const struct primaries *state = &core->primaries[vip];
-        const struct mono wait_ends = primaries_wait_ends(core, vip);
-        if (state->are_several && !primaries_have_lasted(core, vip, core->now))
-            ret = mono_min(ret, mono_add(state->since, SWITCHOVER_NS));
-        if (mono_before(core->now, wait_ends))
-            ret = mono_min(ret, wait_ends);
+        if (state->seconds != state->reported)
+            return core->now;
+        EACH_BIT (node, state->beside & ~state->seconds)
+            ret = mono_min(ret, mono_add(state->since[node], SWITCHOVER_NS));
     }
     return ret;
 }

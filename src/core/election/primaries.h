@@ -3,15 +3,14 @@
 
 #include "state.h"
 
-/* Returns the holder and the other live candidates that have the VIP's role, or 0 if no other has
- * it or several may. */
-uint64_t primaries_find(const struct core *core, uint8_t vip);
-/* Has that lasted longer than a switchover does? */
-bool primaries_have_lasted(const struct core *core, uint8_t vip, struct mono now);
-/* Returns until when this node, a second primary, leaves the VIP to a holder whose daemon may be
- * restarting. 0: it does not. */
-struct mono primaries_wait_ends(const struct core *core, uint8_t vip);
+/* Is this node a second primary for the VIP or its group? Then only a take gives it the VIP. */
+bool primaries_is_second(const struct core *core, uint8_t vip);
+/* Returns the bitmask of the live nodes that are second primaries for the VIP. */
+uint64_t primaries_live_seconds(const struct core *core, uint8_t vip);
 
+/* Notes what the stored events say of this node, as far as they have been read. A restart of its
+ * daemon does not end its time as a second primary. */
+void primaries_recall(struct core *core, uint8_t vip, bool was_second);
 void primaries_step(struct core *core);
 void primaries_reload(struct core *core, const struct core_reload *reload);
 struct mono primaries_deadline(const struct core *core);

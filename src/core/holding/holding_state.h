@@ -107,6 +107,7 @@ struct arbiter {
     struct mono silent_until;   /* reception has resumed; announce nothing until then */
     struct mono announce_from;  /* likewise: new addresses are probed, or a yield may follow */
     struct mono isolated_until; /* see own_is_isolated(); MONO_NEVER until anything arrives */
+    struct mono stranded_at;    /* start of an isolation that began while holding; otherwise 0 */
     bool has_searched;          /* has searched for other holders since the takeover */
     uint8_t contender;          /* the second holder last reported, or NODE_NONE */
     uint64_t yielded;           /* live nodes that report a release to this node */

@@ -6,6 +6,9 @@
 /* Notes whether this node adds the VIP while it hears nobody, as behind a port that does not
  * forward yet. It then loses a split brain against a holder that served [SPEC R67]. */
 void split_brain_on_claim(struct core *core, uint8_t vip);
+/* Notes that this holder has heard nobody `since` it lost its last peer. It then yields to a holder
+ * that has served meanwhile, but not to one that heard nobody either [SPEC R67]. */
+void split_brain_on_stranded(struct core *core, uint8_t vip, struct mono since);
 /* Notes that something has arrived. That ends the isolation, unless another holder appears soon. */
 void split_brain_on_packet(struct core *core, uint8_t vip);
 /* Notes that the host with this MAC answers for the VIP. A holder that was isolated leaves the

@@ -31,6 +31,7 @@ vg_units(
   beat_idle.c core_chaos.c reconfigure_orders.c
   verdict.c
   conflicts/leftover.c conflicts/linkprobe.c conflicts/linkprobe_isolation.c
+  conflicts/stranded.c
   detection/probes_failover.c detection/reach.c
   discovery/absence.c discovery/discovery_new_address.c
   election/delay.c election/delay_failback.c election/primaries.c

@@ -79,6 +79,10 @@ const TITLES = {
   take({ vip, is, from, to }) {
     return ['idle', `${vip} ${is} ${to ? '' : 'no longer '}taken by ${to || from}`];
   },
+  second_primary({ vip, from, to }) {
+    if (to) return ['warn', `${to} is a second primary, so ${vip} cannot fail over to it`];
+    return ['idle', `${from} is no longer a second primary for ${vip}`];
+  },
   daemon({ node, to }) {
     const host = node || 'this host';
     return to === 'recovered'

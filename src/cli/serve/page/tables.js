@@ -7,6 +7,7 @@ function vipFacts(vip) {
   const [reached, missed] = [vip.verified_by || [], vip.unverified_by || []];
   const missing = shortList(missed, `${vip.name} missed`);
   const isUnfit = vip.holder && vip.next && (vip.standbys === 0 || missed.includes(vip.next));
+  const seconds = (vip.primaries || []).filter(node => node !== vip.holder);
   const lacksStandby = isUnprotected(vip) && !vip.verdict_intended;
   return make(
     'dl',
@@ -15,6 +16,8 @@ function vipFacts(vip) {
     fact('Next', isUnfit ? badge('warn', `${vip.next}, not ready`) : vip.next || 'no other node'),
     Number.isInteger(vip.standbys) &&
       fact('Standbys', lacksStandby ? badge('warn', '0') : String(vip.standbys)),
+    seconds.length > 0 &&
+      fact('Second primary', badge('warn', shortList(seconds, `${vip.name} primaries`))),
     reached.length > 0 && fact('Verified by', shortList(reached, `${vip.name} reached`)),
     missed.length > 0 && fact('Not reached by', badge(reached.length ? 'warn' : 'bad', missing)),
   );

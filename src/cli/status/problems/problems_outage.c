@@ -110,6 +110,8 @@ void problems_advise_outage(const struct view *view, const struct snapshot_vip *
         fold_failures(view->problems->critical, check->name);
         fold_failures(view->problems->warnings, check->name);
     }
+    if (problems_advise_second_primary(view, vip, repair.text))
+        return;
     if (booted != nullptr &&
         !peer_is_unhealthy(snapshot_node(view->facts, booted->node), vip->name))
         problems_remedy(view, "%s", advise_take(view, vip, booted).text);

@@ -146,7 +146,7 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
         snapshot_equals(vip->verdict, "unprotected") && problems_has_cause(vip, "no_role");
 
     if (vip->verdict_intended || judge_startup(view, vip) || vip->holder == nullptr ||
-        (!lacks_task && vip->no_standby_ms < GRACE_MS))
+        vip->primaries.count > 0 || (!lacks_task && vip->no_standby_ms < GRACE_MS))
         return;
     const struct snapshot_node *drained = problems_drained_standby(view, vip);
     const struct advice_text otherwise = advise_single_node(view, "no standby");
@@ -246,22 +246,6 @@ static void judge_checks(const struct view *view, const struct snapshot_vip *vip
         advice_apply(view->facts, ADVICE_EACH).text);
 }
 
-/* The remedy names no node to demote: after a reboot, the holder may be the one with old data. */
-static void judge_primaries(const struct view *view, const struct snapshot_vip *vip)
-{
-    if (vip->primaries.count == 0)
-        return;
-    problems_add(view, WARNING("role_on_several"),
-                 "VIP %s has several primaries: its role check passes on %s", vip->name,
-                 problems_join_names(&vip->primaries).text);
-    problems_remedy(view,
-                    "find the node with the current data, and demote the others before you restart "
-                    "anything. If several nodes may have this role, as replicas do, "
-                    "set " SETTING("preempt = true")
-                    " for the VIP on every node, with " SETTING("preempt_delay = never")
-                    " if it must not fail back");
-}
-
 static void judge_network(const struct view *view, const struct snapshot_vip *vip)
 {
     const char *address = snapshot_entry(&view->facts->lost_networks, vip->name).text;
@@ -312,7 +296,7 @@ void problems_find_weakness(const struct view *view)
     const struct snapshot *facts = view->facts;
     const struct snapshot_list *missing = &facts->missing_interfaces;
 
-    problems_each_vip(view, judge_primaries);
+    problems_each_vip(view, problems_find_second_primary);
     problems_each_vip(view, judge_checks);
     problems_each_vip(view, judge_network);
     problems_each_vip(view, judge_placement);

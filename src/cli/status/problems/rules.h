@@ -89,3 +89,12 @@ const char *problems_remedy_for_ping(const struct view *view, const struct snaps
 
 /* Returns the delay of the booted node that may claim the VIP first, or nullptr. */
 const struct snapshot_delay *problems_find_booted(const struct snapshot_vip *vip);
+
+/* --- problems_primaries.c --- */
+
+/* Reports that a second primary leaves the VIP without a failover, unless its outage says so. */
+void problems_find_second_primary(const struct view *view, const struct snapshot_vip *vip);
+/* Sets the remedy for an outage beside a second primary, where `repair` is that for the holder.
+ * Returns false if there is no second primary. */
+bool problems_advise_second_primary(const struct view *view, const struct snapshot_vip *vip,
+                                    const char *repair);

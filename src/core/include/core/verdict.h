@@ -20,6 +20,7 @@ enum verdict {
 #define VERDICT_CAUSES(X)                                                    \
     X(NONE, "served")                                                        \
     /* Why a candidate cannot serve. The first that applies is the cause. */ \
+    X(SECOND_PRIMARY, "second_primary")                                      \
     X(NO_ROLE, "no_role")                                                    \
     X(NO_CONTAINER, "no_container")                                          \
     X(FAULT, "fault")                                                        \

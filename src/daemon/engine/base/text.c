@@ -36,6 +36,7 @@ static const struct {
     [CHANGE_VERIFIED] = {"verified", ""},
     [CHANGE_PRESERVED] = {"kept", "kept connections "},
     [CHANGE_TAKE] = {"take", "taken by "},
+    [CHANGE_SECOND_PRIMARY] = {"second_primary", "second primary "},
 };
 
 const char *text_change_kind(enum change_type type)
@@ -51,6 +52,7 @@ const char *text_change_value(const struct conf *conf, enum change_type type, ui
     case CHANGE_HOLDER:
     case CHANGE_SPLIT_BRAIN:
     case CHANGE_TAKE:
+    case CHANGE_SECOND_PRIMARY:
         return text_node(conf, value);
     case CHANGE_CONFLICT: /* the other host is identified by its MAC address */
         break;
@@ -183,6 +185,7 @@ static struct subject subject_of(const struct conf *conf, const struct change *c
     case CHANGE_VERIFIED:
     case CHANGE_PRESERVED:
     case CHANGE_TAKE:
+    case CHANGE_SECOND_PRIMARY:
         break;
     }
     return (struct subject){"vip", conf->vips[change->vip].name};

@@ -164,6 +164,8 @@ static const struct {
     const char *of_self;
 } phrases[CAUSE_COUNT] = {
     [CAUSE_NONE] = {.of_one = "holds it, and a standby is ready"},
+    [CAUSE_SECOND_PRIMARY] = {.of_one = "is a second primary",
+                              .of_several = "are second primaries"},
     [CAUSE_NO_ROLE] = {.say_of_vip = say_no_role},
     [CAUSE_NO_CONTAINER] = {.say_of_vip = say_no_container},
     [CAUSE_FAULT] = {.of_one = "cannot add the address"},

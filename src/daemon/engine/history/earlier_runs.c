@@ -38,8 +38,21 @@ static void read_holder(struct earlier_runs *runs, struct cursor event, int vip)
     runs->in_use |= UINT32_C(1) << vip;
     if (strcmp(find_field(event, "from", text), self) == 0 || runs->held[vip] == UINT32_MAX)
         runs->held[vip] = runs->count; /* a reload that removes a VIP records no move */
-    if (strcmp(find_field(event, "to", text), self) == 0)
+    if (strcmp(find_field(event, "to", text), self) == 0) {
         runs->held[vip] = UINT32_MAX; /* until the run ended */
+        runs->second_primary &= ~(UINT32_C(1) << vip);
+    }
+}
+
+static void read_second_primary(struct earlier_runs *runs, struct cursor event, int vip)
+{
+    const char *self = runs->conf->nodes[runs->self].name;
+    char text[FIELD_MAX];
+
+    if (strcmp(find_field(event, "to", text), self) == 0)
+        runs->second_primary |= UINT32_C(1) << vip;
+    else if (strcmp(find_field(event, "from", text), self) == 0)
+        runs->second_primary &= ~(UINT32_C(1) << vip);
 }
 
 static void read_verdict(struct earlier_runs *runs, struct cursor event, int vip)
@@ -93,6 +106,8 @@ void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t leng
         read_holder(runs, cursor, vip);
     else if (strcmp(text, "verdict") == 0 && has_vip)
         read_verdict(runs, cursor, vip);
+    else if (strcmp(text, "second_primary") == 0 && has_vip)
+        read_second_primary(runs, cursor, vip);
     else if (strcmp(text, "daemon") == 0)
         read_daemon(runs, cursor);
     else if (strcmp(text, "check") == 0)
@@ -116,6 +131,9 @@ bool earlier_runs_next(struct earlier_runs *runs, struct event *ret)
     const uint8_t vip = (uint8_t)__builtin_ctzll(runs->unsent);
 
     runs->unsent &= runs->unsent - 1;
-    *ret = (struct event){.type = EVENT_RECALL, .recall = {.vip = vip, .held = runs->held[vip]}};
+    *ret = (struct event){.type = EVENT_RECALL,
+                          .recall = {.vip = vip,
+                                     .held = runs->held[vip],
+                                     .was_second = (runs->second_primary >> vip & 1) != 0}};
     return true;
 }

@@ -2,7 +2,7 @@
 /*
  * earlier_runs: reads from the events of earlier runs which VIPs this node had, so that spreading
  * gives it the same ones again [SPEC R157]. It also reads how the last run ended, for the messages,
- * and which checks passed in it.
+ * which checks passed in it, and whether this node was a second primary [SPEC R168].
  */
 #pragma once
 
@@ -17,10 +17,11 @@ struct earlier_runs {
     uint32_t count;  /* events read */
     uint64_t unsent; /* bitmask of the VIPs that the core has yet to hear of */
     uint32_t held[VIPS_MAX];
-    uint32_t in_use;        /* bit per VIP that has had a holder, and has not been free since */
-    uint32_t passed_checks; /* bit per check that has passed in the last run */
-    bool was_running;       /* the last run has no clean shutdown */
-    uint32_t reported;      /* `count` a second ago, or UINT32_MAX once a crash has been reported */
+    uint32_t in_use;         /* bit per VIP that has had a holder, and has not been free since */
+    uint32_t second_primary; /* bit per VIP for which this node was one in the end */
+    uint32_t passed_checks;  /* bit per check that has passed in the last run */
+    bool was_running;        /* the last run has no clean shutdown */
+    uint32_t reported; /* `count` a second ago, or UINT32_MAX once a crash has been reported */
     char outages[VIPS_MAX][EARLIER_OUTAGE_TEXT]; /* time and cause of an unfinished outage */
 };
 

@@ -43,6 +43,7 @@ static unsigned event_of(const struct change *change)
     case CHANGE_VERIFIED:
     case CHANGE_PRESERVED:
     case CHANGE_TAKE:
+    case CHANGE_SECOND_PRIMARY:
     case CHANGE_AVAILABILITY: /* any resulting move causes its own event */
         break;
     }

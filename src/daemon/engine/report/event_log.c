@@ -29,6 +29,7 @@ static void write_log(const struct engine *engine, const struct change *change, 
     };
     const bool is_bad = (change->type == CHANGE_VIP && change->to == VIP_FAULT) ||
                         (change->type == CHANGE_VERIFIED && change->to == VERIFIED_NO) ||
+                        (change->type == CHANGE_SECOND_PRIMARY && change->to != NODE_NONE) ||
                         (change->type == CHANGE_CHECK && change->to == CHECK_FAILED &&
                          (!engine->conf.checks[change->check].role ||
                           engine->inputs.checks[change->check].is_error));

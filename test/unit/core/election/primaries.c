@@ -6,11 +6,13 @@
 enum {
     A,
     B,
+    C,
 };
 
 static struct cluster *cluster;
 static struct cluster_config config;
 static bool has_one_primary;
+static int appearances[C + 1]; /* of second primaries, less their ends, as each node reports them */
 
 static void configure(void *, uint8_t, struct core_config *ret)
 {
@@ -18,15 +20,28 @@ static void configure(void *, uint8_t, struct core_config *ret)
     ret->first_result_ns = NS_PER_M;
     ret->roles = 1;
     ret->checks[0] = (struct core_check){.rise = 1, .fall = 1, .is_general = true, .id = 7};
-    ret->vips[0].has_one_primary = has_one_primary;
+    for (uint8_t vip = 0; vip < ret->vip_count; vip++) {
+        ret->vips[vip].has_one_primary = has_one_primary;
+        ret->vips[vip].group = 1;
+    }
+}
+
+static void watch(void *, const struct cluster_news *news)
+{
+    if (news->type == NEWS_CHANGE && news->change->type == CHANGE_SECOND_PRIMARY &&
+        news->change->vip == 0) {
+        appearances[news->node] += news->change->to != NODE_NONE ? 1 : -1;
+    }
 }
 
 static int set_up(void **)
 {
     config = ranked(1);
     config.node_count = 2;
-    config.preempt = false;
+    config.stays = true;
     config.configure = configure;
+    config.watch = watch;
+    appearances[A] = appearances[B] = appearances[C] = 0;
     has_one_primary = true;
     return 0;
 }
@@ -34,6 +49,7 @@ static int set_up(void **)
 static int tear_down(void **)
 {
     cluster_free(cluster);
+    cluster = nullptr;
     return 0;
 }
 
@@ -57,7 +73,7 @@ static void set_role(uint8_t node, bool has_role)
 static void start_two_primaries(unsigned seconds)
 {
     cluster = cluster_new(&config);
-    for (uint8_t node = A; node <= B; node++) {
+    for (uint8_t node = A; node < config.node_count; node++) {
         cluster_start(cluster, node);
         set_role(node, node == A);
     }
@@ -87,110 +103,210 @@ static void assert_holders(uint64_t nodes)
     assert_int_equal(cluster_holders(cluster, 0), nodes);
 }
 
-static bool reports(uint8_t node)
+static uint64_t seconds_seen_by(uint8_t node)
 {
-    const struct mono now = {cluster_local(cluster, node)};
-
-    return core_view_primaries(cluster_core(cluster, node), 0, now).has_lasted;
+    return core_view_primaries(cluster_core(cluster, node), 0).seconds;
 }
 
-static void test_both_nodes_report_two_primaries_after_ten_seconds(void **)
+static void drain(uint8_t node, bool all)
 {
-    start_two_primaries(9);
-    assert_false(reports(A) || reports(B));
+    deliver(node, (struct event){.type = EVENT_DRAIN, .drain = {.all = all}});
+}
+
+static void assert_verdict(uint8_t node, enum verdict value)
+{
+    const struct finding finding = cluster_verdict(cluster, node, 0);
+    assert_int_equal(finding.value, value);
+    assert_int_equal(finding.cause, CAUSE_SECOND_PRIMARY);
+    assert_false(finding.is_intended);
+}
+
+static void test_both_nodes_report_a_second_primary_after_thirty_seconds(void **)
+{
+    start_two_primaries(29);
+    assert_int_equal(seconds_seen_by(A) | seconds_seen_by(B), 0);
     run(2);
-    assert_true(reports(A) && reports(B));
+    for (uint8_t node = A; node <= B; node++) {
+        assert_int_equal(seconds_seen_by(node), BIT(B));
+        assert_int_equal(appearances[node], 1);
+        assert_int_equal(core_view_standbys(cluster_core(cluster, node), 0).ready, 0);
+        assert_verdict(node, VERDICT_UNPROTECTED);
+    }
     set_role(B, false);
     run(1);
-    assert_false(reports(A) || reports(B));
+    assert_int_equal(seconds_seen_by(A) | seconds_seen_by(B), 0);
+    assert_true(appearances[A] == 0 && appearances[B] == 0);
+}
+
+static void test_a_node_that_starts_with_the_role_is_a_second_primary_at_once(void **)
+{
+    start_two_primaries(0);
+    restart(B, true);
+    assert_int_equal(seconds_seen_by(A), BIT(B));
+    stop(A);
+    run(100);
+    assert_holders(0);
+    assert_verdict(B, VERDICT_DOWN);
 }
 
 static void test_a_drained_primary_counts_without_fail_open_too(void **)
 {
     config.fail_open = false;
     start_two_primaries(0);
-    deliver(B, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}});
-    run(11);
-    assert_true(reports(A) && reports(B));
+    drain(B, true);
+    run(31);
+    assert_int_equal(seconds_seen_by(A) & seconds_seen_by(B), BIT(B));
 }
 
-static void test_a_role_that_several_may_have_is_neither_reported_nor_waited_for(void **)
+static void test_a_role_that_several_may_have_fails_over(void **)
 {
     has_one_primary = false;
-    start_two_primaries(11);
-    assert_false(reports(A) || reports(B));
+    start_two_primaries(31);
+    assert_int_equal(seconds_seen_by(A) | seconds_seen_by(B), 0);
     stop(A);
     assert_holders(BIT(B));
 }
 
-static void test_the_vip_survives_restarts_of_both_daemons(void **)
+/* Each fault lasts for a minute, and then A is as before. */
+static void stumble(unsigned fault)
 {
-    start_two_primaries(11);
-    restart(A, true);
-    assert_holders(BIT(A));
-    assert_true(reports(B));
-    restart(A, true);
-    assert_holders(BIT(A));
-    restart(B, true);
-    restart(A, true);
-    assert_holders(BIT(A));
+    switch (fault) {
+    case 0:
+        set_role(A, false);
+        break;
+    case 1:
+        drain(A, true);
+        break;
+    case 2:
+        cluster_stop(cluster, A);
+        break;
+    case 3:
+        cluster_crash(cluster, A);
+        break;
+    case 4:
+        cluster_stall(cluster, A, NS_PER_M);
+        break;
+    default:
+        cluster_link(cluster, A, false);
+        break;
+    }
+    run(60);
+    if (!cluster_is_alive(cluster, A)) {
+        cluster_start(cluster, A);
+        set_role(A, false); /* its database starts later */
+        run(5);
+    }
+    cluster_link(cluster, A, true);
+    set_role(A, true);
+    drain(A, false);
+    run(5);
 }
 
-static void test_the_second_primary_waits_fifteen_seconds_for_a_stopped_holder(void **)
+static void test_nothing_that_happens_to_the_holder_moves_the_vip(void **)
 {
-    start_two_primaries(11);
-    stop(A);
-    run(12);
-    assert_holders(0);
-    run(2);
+    for (unsigned variant = 0; variant < 4; variant++) {
+        if (cluster != nullptr) {
+            cluster_free(cluster);
+        }
+        config.preempt = variant != 1;
+        config.mode = variant == 2 ? VIP_QUORUM : VIP_AVAILABLE;
+        config.node_count = variant == 2 ? 3 : 2;
+        config.vip_count = variant == 3 ? 2 : 1;
+        start_two_primaries(31);
+        for (unsigned fault = 0; fault < 6; fault++) {
+            stumble(fault);
+            assert_holders(BIT(A));
+            assert_int_equal(cluster_announcements(cluster, B), 0);
+        }
+    }
+}
+
+static void test_a_switchover_that_promotes_first_needs_no_operator(void **)
+{
+    start_two_primaries(29);
+    set_role(A, false);
+    cluster_run(cluster, 2 * T_NS);
     assert_holders(BIT(B));
+    assert_true(appearances[A] == 0 && appearances[B] == 0);
 }
 
-static void test_it_does_not_wait_unless_preempt_is_off(void **)
+static void test_each_node_has_thirty_seconds_of_its_own(void **)
 {
-    config.preempt = true;
-    start_two_primaries(11);
+    config.node_count = 3;
+    start_two_primaries(60);
+    set_role(C, true);
+    run(20);
+    assert_int_equal(seconds_seen_by(A), BIT(B));
+    set_role(A, false);
+    run(1);
+    assert_holders(BIT(C));
+}
+
+static void test_a_second_primary_that_was_rebuilt_can_be_promoted(void **)
+{
+    start_two_primaries(31);
+    set_role(B, false);
     stop(A);
-    assert_holders(BIT(B));
-}
-
-static void test_it_does_not_wait_just_after_its_promotion(void **)
-{
-    start_two_primaries(5);
-    stop(A);
-    assert_holders(BIT(B));
-}
-
-static void test_it_does_not_wait_for_a_holder_that_returns_without_the_role(void **)
-{
-    start_two_primaries(11);
-    restart(A, false);
-    assert_holders(BIT(B));
-}
-
-static void test_a_take_ends_the_wait(void **)
-{
-    start_two_primaries(11);
-    stop(A);
-    cluster_take(cluster, B, 1, false);
+    set_role(B, true);
     run(1);
     assert_holders(BIT(B));
 }
 
-static void test_a_demotion_moves_the_vip_at_once(void **)
+static void test_a_take_gives_a_second_primary_the_vip_for_good(void **)
 {
-    start_two_primaries(11);
-    set_role(A, false);
-    cluster_run(cluster, 2 * T_NS);
+    start_two_primaries(31);
+    stop(A);
+    assert_int_equal(cluster_take_obstacle(cluster, B, 0), REASON_NONE);
+    cluster_take(cluster, B, 1, false);
+    run(1);
+    cluster_take(cluster, B, 1, true);
+    run(1);
     assert_holders(BIT(B));
+    assert_int_equal(appearances[B], 0);
 }
 
-static void test_a_drain_moves_the_vip_at_once(void **)
+static void test_an_old_take_does_not_bring_the_vip_back(void **)
 {
-    start_two_primaries(11);
-    deliver(A, (struct event){.type = EVENT_DRAIN, .drain = {.all = true}});
-    cluster_run(cluster, 2 * T_NS);
+    config.stays = false; /* as with a preempt_delay */
+    start_two_primaries(0);
+    cluster_take(cluster, A, 1, false);
+    cluster_stall(cluster, A, 5 * NS_PER_S);
+    run(60);
     assert_holders(BIT(B));
+    assert_int_equal(seconds_seen_by(B), BIT(A));
+}
+
+static void recall(uint8_t node, bool was_second)
+{
+    deliver(node, (struct event){.type = EVENT_RECALL, .recall = {.was_second = was_second}});
+}
+
+static void test_a_second_primary_remains_one_across_its_own_restart(void **)
+{
+    start_two_primaries(31);
+    stop(A);
+    stop(B);
+    cluster_start(cluster, B);
+    recall(B, true);
+    run(2);
+    set_role(B, true);
+    run(10);
+    assert_holders(0);
+    assert_int_equal(appearances[B], 1);
+}
+
+static void test_a_later_stored_event_ends_what_an_earlier_one_began(void **)
+{
+    start_two_primaries(0);
+    stop(B);
+    stop(A);
+    cluster_start(cluster, B);
+    recall(B, true);
+    recall(B, false);
+    set_role(B, true);
+    run(10);
+    assert_holders(BIT(B));
+    assert_int_equal(appearances[B], 0);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -198,17 +314,18 @@ static void test_a_drain_moves_the_vip_at_once(void **)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(test_both_nodes_report_two_primaries_after_ten_seconds),
+        TEST(test_both_nodes_report_a_second_primary_after_thirty_seconds),
+        TEST(test_a_node_that_starts_with_the_role_is_a_second_primary_at_once),
         TEST(test_a_drained_primary_counts_without_fail_open_too),
-        TEST(test_a_role_that_several_may_have_is_neither_reported_nor_waited_for),
-        TEST(test_the_vip_survives_restarts_of_both_daemons),
-        TEST(test_the_second_primary_waits_fifteen_seconds_for_a_stopped_holder),
-        TEST(test_it_does_not_wait_unless_preempt_is_off),
-        TEST(test_it_does_not_wait_just_after_its_promotion),
-        TEST(test_it_does_not_wait_for_a_holder_that_returns_without_the_role),
-        TEST(test_a_take_ends_the_wait),
-        TEST(test_a_demotion_moves_the_vip_at_once),
-        TEST(test_a_drain_moves_the_vip_at_once),
+        TEST(test_a_role_that_several_may_have_fails_over),
+        TEST(test_nothing_that_happens_to_the_holder_moves_the_vip),
+        TEST(test_a_switchover_that_promotes_first_needs_no_operator),
+        TEST(test_each_node_has_thirty_seconds_of_its_own),
+        TEST(test_a_second_primary_that_was_rebuilt_can_be_promoted),
+        TEST(test_a_take_gives_a_second_primary_the_vip_for_good),
+        TEST(test_an_old_take_does_not_bring_the_vip_back),
+        TEST(test_a_second_primary_remains_one_across_its_own_restart),
+        TEST(test_a_later_stored_event_ends_what_an_earlier_one_began),
     };
 
     return cmocka_run_group_tests(tests, nullptr, nullptr);

@@ -190,6 +190,7 @@ const struct snapshot_check *snapshot_find_check(const struct snapshot *snapshot
 const char *snapshot_own_name(const struct snapshot *snapshot);
 /* Returns true if `name` is the VIP's name, or another spelling of a pool's address. */
 bool snapshot_vip_is(const struct snapshot_vip *vip, const char *name);
+bool snapshot_is_second_primary(const struct snapshot_vip *vip, const char *node);
 /* Returns true for a pool's address that no container requests and no node holds. */
 bool snapshot_is_free(const struct snapshot_vip *vip);
 /* Returns the first VIP at or after `from` that is not free, or nullptr. */

@@ -86,11 +86,35 @@ static void test_a_vip_that_another_node_got_was_not_held_to_the_end(void **)
     assert_true(events[1].recall.held > events[0].recall.held);
 }
 
+static struct events_fields second_primary(const char *vip, const char *from, const char *to)
+{
+    return (struct events_fields){.kind = "second_primary", .vip = vip, .from = from, .to = to};
+}
+
+static void test_this_node_is_a_second_primary_until_an_event_ends_that(void **)
+{
+    struct earlier_runs runs = {.conf = &conf, .self = 1};
+    struct event events[3];
+
+    store(&runs, second_primary("web", nullptr, "b"), 900);
+    store(&runs, second_primary("db", nullptr, "b"), 900);
+    store(&runs, second_primary("dns", nullptr, "a"), 900);
+    store(&runs, daemon_has("started"), 800);
+    read_all(&runs, events);
+    assert_true(events[0].recall.was_second && events[1].recall.was_second);
+    assert_false(events[2].recall.was_second);
+    store(&runs, second_primary("web", "b", nullptr), 700);
+    store(&runs, move("db", "a", "b"), 600);
+    read_all(&runs, events);
+    assert_false(events[0].recall.was_second || events[1].recall.was_second);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_vips_are_ordered_by_when_this_node_last_held_them),
         cmocka_unit_test(test_a_vip_that_another_node_got_was_not_held_to_the_end),
+        cmocka_unit_test(test_this_node_is_a_second_primary_until_an_event_ends_that),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -41,6 +41,10 @@ void swarm_configure(void *arg, uint8_t self, struct core_config *ret)
     }
     if (judge->has_check) {
         ret->roles = judge->check_is_role ? 1 : 0;
+        for (uint8_t vip = 0; vip < ret->vip_count; vip++) {
+            ret->vips[vip].has_one_primary =
+                swarm->has_one_primary && (vip == 0 || vip < judge->grouped);
+        }
         ret->check_count = 1;
         ret->first_result_ns = ret->first_result_ns != 0 ? ret->first_result_ns : NS_PER_S;
         ret->checks[0] = (struct core_check){.rise = 1,

@@ -660,6 +660,7 @@ void swarm_run(const struct swarm_config *config, struct journal *journal, struc
         }
     }
     swarm_slow_checks(swarm);
+    swarm_old_data_scenes(swarm);
     *ret = (struct swarm_result){.broken = swarm->judge.broken,
                                  .node = swarm->judge.broken_node,
                                  .vip = swarm->judge.broken_vip,

@@ -78,6 +78,7 @@ struct swarm {
     uint64_t kernel_ns;      /* maximum extra kernel delay */
     int16_t weight_of_check;
     bool has_check;
+    bool has_one_primary;    /* the role belongs on one node */
     bool has_unsteady_check; /* on a node that starts now, that check survives one failed run */
     bool has_services;       /* each VIP has a check of its own */
     bool spreads;            /* a node's priorities differ from VIP to VIP */
@@ -209,6 +210,13 @@ void swarm_lasting_fault(struct swarm *swarm, uint8_t holder);
 /* Ends a run that has a preempt_delay: a holder dies, and returns with slow checks. If one has a
  * weight, it then fails now and then [SPEC R53]. */
 void swarm_slow_checks(struct swarm *swarm);
+/* Plays the scenes of a VIP that does not fail back. The cluster is fit for no other afterwards. */
+void swarm_old_data_scenes(struct swarm *swarm);
+void swarm_stranded_holder(struct swarm *swarm, uint8_t holder, uint8_t vip);
+/* Leaves all nodes stopped. */
+void swarm_add_role_check(struct swarm *swarm);
+/* `holder` has the first VIP, which follows a role. */
+void swarm_second_primary(struct swarm *swarm, uint8_t holder);
 /* Blocks or unblocks every port of the node. Its links keep their carrier. */
 void swarm_cut_off(struct swarm *swarm, uint8_t node, bool is_cut_off);
 

@@ -6,6 +6,7 @@
 #include "permissions.h"
 
 #include "conf/environment.h"
+#include "conf/stay.h"
 #include "conns/connections.h"
 #include "host/locate.h"
 #include "keeper/process.h"
@@ -50,6 +51,8 @@ static int test_configuration(const struct conf *conf, const char *file, bool ve
     if (verbose) {
         printf("Settings that must match on every node (hash %08x):\n", (unsigned)conf_hash(conf));
         conf_print_hashed(conf, stdout);
+        printf("Failback on this node, which is no part of the hash:\n");
+        conf_print_failback(conf, stdout);
     }
     printf("%s: the configuration is valid\n", file != nullptr ? file : "environment");
     return fflush(stdout) == 0 ? START_EXIT_OK : START_EXIT_FAILED;

@@ -90,3 +90,34 @@ bool conf_vip_has_one_primary(const struct conf *conf, unsigned vip)
 
     return traits.has_role && !traits.is_pooled && !traits.says_preempt;
 }
+
+static const char *describe_failback(const struct conf *conf, unsigned vip)
+{
+    static const char *const texts[] = {
+        [CONF_STAY_NO] = "fails back",
+        [CONF_STAY_NOTIFY] = "stays on its holder, because of a notify script",
+        [CONF_STAY_HOOK] = "stays on its holder, because of the hook",
+        [CONF_STAY_ROLE] = "stays on its holder, because of a role check",
+        [CONF_STAY_PEER] = "fails back, unless a peer has a notify script or a hook",
+    };
+
+    if (!conf->vips[vip].preempt)
+        return "does not fail back, because of preempt = false";
+    if (conf->vips[vip].preempt_delay_ns == DELAY_NEVER_NS)
+        return "does not fail back, because of preempt_delay = never";
+    if (find_traits(conf, vip).says_preempt)
+        return "fails back, because of preempt = true";
+    return texts[conf_vip_stay(conf, vip)];
+}
+
+void conf_print_failback(const struct conf *conf, FILE *out)
+{
+    EACH_BIT (vip, conf_vips(conf)) {
+        if (conf->vips[vip].pool != 0)
+            continue;
+        (void)fprintf(out, "vip %s: %s\n", conf->vips[vip].name, describe_failback(conf, vip));
+        if (conf_vip_has_one_primary(conf, vip))
+            (void)fprintf(out, "vip %s: does not fail over to a second primary\n",
+                          conf->vips[vip].name);
+    }
+}

@@ -2,12 +2,14 @@
 /*
  * stay: when does a node leave a VIP to a healthy holder that it outranks? [SPEC R53]
  *
- * A script, a hook or a role check suggests that the holder has data that a returning node lacks.
- * None of the answers is part of the configuration's hash, so they may differ between nodes.
+ * A notify script, a hook or a role check suggests that the holder has data that a returning node
+ * lacks. None of the answers is part of the configuration's hash, so they may differ between nodes.
  */
 #pragma once
 
 #include "conf/conf.h"
+
+#include <stdio.h>
 
 /* Why a VIP stays on a holder of lower priority. */
 enum conf_stay : uint8_t {
@@ -27,3 +29,5 @@ bool conf_vip_moves_among_equals(const struct conf *conf, unsigned vip);
 /* Returns true if the VIP's group follows a role that only one node should have. `preempt = true`
  * says that several may, because it has no meaning otherwise [SPEC R168]. */
 bool conf_vip_has_one_primary(const struct conf *conf, unsigned vip);
+/* Prints these answers for each VIP outside the pools, for `vipgossipd -t -v`. */
+void conf_print_failback(const struct conf *conf, FILE *out);

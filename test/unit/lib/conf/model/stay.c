@@ -6,6 +6,8 @@
 #include "conf/hash.h"
 #include "conf/stay.h"
 
+#include <string.h>
+
 /* GOOD has the plain VIP "v". This adds a second one. */
 #define WITH(keys, top) GOOD "vip w { address = 192.168.4.4 " keys " }\n" top "\n"
 #define NOTIFY          "notify master { exec = \"/bin/promote\" } "
@@ -84,6 +86,33 @@ static void test_asking_for_failback_does_not_change_the_hash(void **)
     assert_int_equal(conf_hash(&conf), hash);
 }
 
+static void assert_failback(const char *configuration, const char *expected)
+{
+    char text[512] = "";
+    FILE *out = fmemopen(text, sizeof text, "w");
+
+    assert_non_null(out);
+    read_good(configuration, &conf);
+    conf_print_failback(&conf, out);
+    assert_int_equal(fclose(out), 0);
+    assert_string_equal(strstr(text, "vip w: "), expected);
+}
+
+static void test_writing_preempt_true_reads_differently_from_leaving_it_out(void **)
+{
+    assert_failback(WITH("", CHECK("role = yes")),
+                    "vip w: stays on its holder, because of a role check\n"
+                    "vip w: does not fail over to a second primary\n");
+    assert_failback(WITH("preempt = true", CHECK("role = yes")),
+                    "vip w: fails back, because of preempt = true\n");
+    assert_failback(WITH("", ""),
+                    "vip w: fails back, unless a peer has a notify script or a hook\n");
+    assert_failback(WITH("preempt = false", ""),
+                    "vip w: does not fail back, because of preempt = false\n");
+    assert_failback(WITH("preempt = true preempt_delay = never", ""),
+                    "vip w: does not fail back, because of preempt_delay = never\n");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -91,6 +120,7 @@ int main(void)
         cmocka_unit_test(test_only_spread_or_preempt_equal_asks_for_moves_among_equals),
         cmocka_unit_test(test_a_role_belongs_on_one_node_unless_preempt_is_true),
         cmocka_unit_test(test_asking_for_failback_does_not_change_the_hash),
+        cmocka_unit_test(test_writing_preempt_true_reads_differently_from_leaving_it_out),
     };
 
     return cmocka_run_group_tests(tests, directory_enter, directory_leave);

@@ -25,6 +25,8 @@ Write = Callable[[str], None]
 class Pair(abc.ABC):
     """Installs the database on both hosts. The first is the primary."""
 
+    unit: str
+
     def __init__(self, site: stock.Site) -> None:
         self.site = site
 
@@ -57,6 +59,8 @@ class Pair(abc.ABC):
 class Postgresql(Pair):
     """Follows the how-to. `omitted` are settings to leave at their defaults."""
 
+    unit = "postgresql@15-main"
+
     def __init__(self, site: stock.Site, omitted: tuple[str, ...] = ()) -> None:
         super().__init__(site)
         primary, replica = site.pair
@@ -85,9 +89,9 @@ class Postgresql(Pair):
         return str(done.stdout) if done.returncode == 0 else ""
 
     @contextlib.contextmanager
-    def connect(self) -> Iterator[Write]:
+    def connect(self, user: str = "app") -> Iterator[Write]:
         with contextlib.closing(psycopg2.connect(
-                host=VIP, user="app", password="app", dbname="postgres", connect_timeout=2,
+                host=VIP, user=user, password="app", dbname="postgres", connect_timeout=2,
                 keepalives_idle=2, tcp_user_timeout=4000)) as connection:
             connection.autocommit = True
             yield lambda name: connection.cursor().execute("insert into writes values (%s)", [name])
@@ -114,38 +118,28 @@ class Postgresql(Pair):
 
 
 class Redis(Pair):
-    """Notify scripts make the holder the primary. The first host is preferred."""
+    """Keeps its data over a restart. The first host is preferred."""
 
-    def __init__(self, site: stock.Site) -> None:
+    unit = "redis-server"
+
+    def __init__(self, site: stock.Site, settings: str) -> None:
         super().__init__(site)
-        for host, peer in itertools.permutations(site.pair):
-            host.paste(f"""apt-get install -y redis-server
-printf '%s\\n' 'bind *' 'protected-mode no' >>/etc/redis/redis.conf
+        site.follow("""apt-get install -y redis-server
+printf '%s\\n' 'bind *' 'protected-mode no' 'appendonly yes' >>/etc/redis/redis.conf
 mkdir /etc/systemd/system/redis-server.service.d
 printf '[Service]\\nPrivateUsers=no\\n' >/etc/systemd/system/redis-server.service.d/nspawn.conf
 systemctl daemon-reload
 systemctl restart redis-server
-cat >/usr/local/bin/follow-vip <<'END'
-#!/bin/sh
-until redis-cli ping | grep -q PONG; do sleep 0.2; done
-case $1 in
-MASTER) redis-cli replicaof no one ;;
-BACKUP) redis-cli replicaof {peer.host.v4} 6379 ;;
-esac
-END
-chmod 755 /usr/local/bin/follow-vip
-""")
-        site.follow(f"""{CONFIGURATION}
+""", f"""{CONFIGURATION}
 cluster = "web"
 node "node-1" {{ priority = 200 }}
-vip "db" {{
-    address = "{VIP}"
-    notify "any" {{ exec = "/usr/local/bin/follow-vip" }}
-}}
+{settings}
 """, "systemctl stop vipgossipd\n")
-        for host in site.pair:
+
+    def start_daemons(self) -> None:
+        for host in self.site.pair:
             host.paste("systemctl start vipgossipd\n")
-            site.wait(lambda: site.holders(VIP), "the first host has the VIP")
+            self.site.wait(lambda: self.site.holders(VIP), "the first host has the VIP")
 
     @contextlib.contextmanager
     def connect(self) -> Iterator[Write]:
@@ -164,6 +158,45 @@ vip "db" {{
 
     def is_streaming(self, primary: Host) -> bool:
         return "state=online" in primary.run("info", "replication", program="redis-cli")
+
+
+class ScriptedRedis(Redis):
+    """Notify scripts make the holder the primary."""
+
+    def __init__(self, site: stock.Site) -> None:
+        super().__init__(site, f"""vip "db" {{
+    address = "{VIP}"
+    notify "any" {{ exec = "/usr/local/bin/follow-vip" }}
+}}""")
+        for host, peer in itertools.permutations(site.pair):
+            host.paste(f"""cat >/usr/local/bin/follow-vip <<'END'
+#!/bin/sh
+until redis-cli ping | grep -q PONG; do sleep 0.2; done
+case $1 in
+MASTER) redis-cli replicaof no one ;;
+BACKUP) redis-cli replicaof {peer.host.v4} 6379 ;;
+esac
+END
+chmod 755 /usr/local/bin/follow-vip
+""")
+        self.start_daemons()
+
+
+class RoleCheckedRedis(Redis):
+    """The operator promotes, and a role check follows. An old primary returns as a primary."""
+
+    def __init__(self, site: stock.Site) -> None:
+        super().__init__(site, f"""vip "db" {{ address = "{VIP}" }}
+check "primary" {{ exec = {{"/bin/sh", "-c", "redis-cli role | grep -qx master"}}  role = yes }}""")
+        self.rejoin(site.pair[1])
+        self.start_daemons()
+
+    def fail_over(self, replica: Host) -> None:
+        replica.paste("redis-cli replicaof no one\n")
+
+    def rejoin(self, old_primary: Host) -> None:
+        (primary,) = (host for host in self.site.pair if host is not old_primary)
+        old_primary.paste(f"redis-cli replicaof {primary.host.v4} 6379\n")
 
 
 class Loop(abc.ABC):

@@ -6,6 +6,7 @@ import functools
 import shutil
 import time
 
+import psycopg2
 import pytest
 
 from lab import artifacts, databases, moves, safety, stock
@@ -13,10 +14,14 @@ from lab.stock import VIP
 
 pytestmark = pytest.mark.long
 SERVERS = ("postgresql", "redis-server")
-# The warning about two primaries is due after 10 s; a check takes a few more to pass.
-TWO_PRIMARIES_SECONDS = 15
+# The warning about two primaries is due after 30 s; a check takes a few more to pass.
+TWO_PRIMARIES_SECONDS = 35
 # Replication is asynchronous. These are one client's writes in a stall of 500 ms.
 IN_FLIGHT = 10
+SECOND_PRIMARY = "role_on_several"
+# Long enough for every check to fail, and for a standby to take over.
+AWAY_SECONDS = 10
+BIN, DATA = "/usr/lib/postgresql/15/bin", "/var/lib/postgresql/15/main"
 
 
 class Story:
@@ -80,38 +85,106 @@ class Story:
         self.wait_well()
         self.judge("the undrain")
 
-    def upgrade(self, host, moves_vip=False):
+    def install_upgrade(self, host):
         package, pid = artifacts.repack(stock.package(), "+1"), host.show("MainPID")
         shutil.copy(package, host.home)
         host.paste(f"apt-get install -y ./{package.name}\n")
         assert host.show("MainPID") != pid
+
+    def upgrade(self, host, moves_vip=False):
+        self.install_upgrade(host)
         if moves_vip:
             self.swap()
         self.wait_well()
         self.judge(f"the upgrade of {host.hostname}", IN_FLIGHT if moves_vip else 0)
 
+    def switch_off(self, host):
+        host.host.ns.ip("link set app down")  # its container stops with it
+        host.cut_power(self.site.net)
+        self.cut_ns = time.monotonic_ns()  # until now, the VIP was in the isolated host's kernel
+
+    def switch_on(self, host):
+        host.power_on(self.site.net)
+        host.host.ns.ip("link set app up")
+
+    def reboot(self, host):
+        host.paste(f"systemctl stop vipgossipd {self.pair.unit}\n")
+        self.switch_off(host)
+        self.switch_on(host)
+        self.wait_well()
+        self.judge(f"the reboot of {host.hostname}")
+
     def cut_power(self):
         self.replicated |= self.pair.stored(self.replica)
-        self.primary.host.ns.ip("link set app down")  # its container stops with it
-        self.primary.cut_power(self.site.net)
-        self.cut_ns = time.monotonic_ns()  # until now, the VIP was in the isolated host's kernel
+        self.switch_off(self.primary)
 
     def fail_over(self):
         self.pair.fail_over(self.replica)
         self.swap()
         self.judge("the power cut", IN_FLIGHT)
 
-    def power_on(self):
-        self.replica.power_on(self.site.net)
-        self.replica.host.ns.ip("link set app up")
-        self.site.wait(lambda: (view := self.replica.status()) and not view["starting"]
-                       and not self.pair.is_primary(self.replica), "the old primary has yielded")
+    def power_on(self, as_primary=False):
+        """Brings the old primary back, and waits until it has yielded or status warns of it."""
+        old = self.replica
+        self.switch_on(old)
+        self.site.wait(lambda: (view := old.status()) and not view["starting"]
+                       and self.pair.is_primary(old) == as_primary
+                       and (SECOND_PRIMARY in view["problem_codes"]) == as_primary,
+                       "the old primary is back")
         self.judge("the old primary's return")
+
+    def stumble(self):
+        """The new primary is away in four ways. The old one never gets the VIP, and so no write."""
+        new, old, unit = self.primary, self.replica, self.pair.unit
+        tenures = len(self.site.watch.intervals(VIP)[old.host.name])
+
+        def stay_away():
+            self.site.wait(lambda: old.status()["status"] == "critical", "status is CRITICAL")
+            time.sleep(AWAY_SECONDS)
+            if self.pair.is_primary(old):
+                safety.require("vipgossip take" in old.call("vipgossip", "status").stdout,
+                               "status does not say how to end the outage")
+
+        def judge(step):
+            safety.require(len(self.site.watch.intervals(VIP)[old.host.name]) == tenures,
+                           f"the old primary got the VIP in {step}")
+            self.judge(step)
+
+        new.paste("systemctl restart vipgossipd\n")
+        judge("the restart of the new primary's daemon")
+        new.paste(f"systemctl stop {unit}\n")
+        stay_away()
+        new.paste(f"systemctl start {unit}\n")
+        judge("the restart of the new primary's database")
+        new.paste("vipgossip drain\n")
+        self.install_upgrade(new)
+        self.site.wait(new.status, "the new daemon answers")
+        new.paste("vipgossip undrain\n")
+        judge("the upgrade of the new primary")
+        self.switch_off(new)
+        stay_away()
+        self.switch_on(new)
+        judge("the power cut of the new primary")
 
     def rejoin(self):
         self.pair.rejoin(self.replica)
         self.wait_well()
         self.judge("the old primary's repair")
+
+    def wait_warning(self, what):
+        """Waits until both hosts say that the replica does not follow."""
+        self.site.wait(lambda: all(host.status()["status"] == "warning" and "check replication"
+                                   in host.call("vipgossip", "status").stdout
+                                   for host in self.site.pair), f"status warns of {what}")
+
+    @contextlib.contextmanager
+    def undisturbed(self, step):
+        """The VIP stays, and the clients write after the step."""
+        changes = self.site.watch.changes(VIP)
+        yield
+        self.wait_well()
+        self.judge(step)
+        assert self.site.watch.changes(VIP) == changes, step
 
 
 @pytest.fixture
@@ -125,38 +198,120 @@ def make_story():
 def test_the_postgresql_how_to_as_printed(make_story):
     story = make_story(databases.Postgresql)
     site, pair = story.site, story.pair
-    site.assert_configured([VIP], ["primary", "running", "timeline"])
+    site.assert_configured([VIP], ["primary", "replication"])
+    story.reboot(story.replica)
     story.drain()
+    story.reboot(story.replica)
 
-    story.replica.paste("systemctl kill --signal STOP postgresql@15-main\n")
-    changes = site.watch.changes(VIP)
-    time.sleep(35)  # the role check would time out three times
-    assert site.watch.changes(VIP) == changes
-    story.replica.paste("systemctl kill --signal CONT postgresql@15-main\n")
-    story.judge("a replica that hangs")
+    with story.undisturbed("a replica that hangs"):
+        story.replica.paste(f"systemctl kill --signal STOP {pair.unit}\n")
+        story.wait_warning("the replica that hangs")
+        story.replica.paste(f"systemctl kill --signal CONT {pair.unit}\n")
 
     story.cut_power()
     site.wait(lambda: story.replica.status()["status"] == "critical", "status is CRITICAL")
     assert site.holders(VIP) == []
     story.fail_over()
-    story.power_on()
-    site.wait(lambda: all(host.status()["status"] == "warning" for host in site.pair)
-              and "running" in story.replica.call("vipgossip", "status").stdout.splitlines()[0],
-              "status warns of the stopped server")
+    story.switch_on(story.replica)
+    site.wait(lambda: (story.replica.root / DATA[1:] / "standby.signal").exists()
+              and not pair.is_primary(story.replica), "the script has stopped the old primary")
+    story.wait_warning("the stopped server")
+    story.stumble()
 
     # Even without the new primary, the old one now starts only as a replica.
-    story.primary.paste("systemctl stop postgresql@15-main\n")
-    story.replica.paste("systemctl restart postgresql@15-main\n")
+    story.primary.paste(f"systemctl stop {pair.unit}\n")
+    story.replica.paste(f"systemctl restart {pair.unit}\n")
     site.wait(lambda: pair.query(story.replica, "select pg_is_in_recovery()") == "t\n"
               and not site.holders(VIP), "the old primary is in recovery")
-    story.primary.paste("systemctl start postgresql@15-main\n")
-    site.wait(lambda: site.holders(VIP) == [story.primary]
-              and story.primary.status()["status"] == "warning"
-              and [check["name"] for check in story.replica.status()["checks"]
-                   if not check["ok"]] == ["primary", "timeline"],
-              "status still warns of the diverged replica")
+    story.primary.paste(f"systemctl start {pair.unit}\n")
+    story.judge("the old primary's start as a replica")
+    story.wait_warning("the diverged replica")
     story.rejoin()
     story.drain()
+
+
+def test_a_busy_postgresql_primary_keeps_its_vip(make_story):
+    story = make_story(databases.Postgresql)
+    site, pair, primary = story.site, story.pair, story.primary
+
+    with story.undisturbed("full connection slots"), contextlib.ExitStack() as sessions:
+        pair.query(primary, "alter role postgres password 'app'")
+
+        def is_full():
+            with site.client.ns.inside(), contextlib.suppress(psycopg2.OperationalError):
+                while True:
+                    sessions.enter_context(pair.connect("postgres"))
+            return primary.status()["status"] == "critical"
+
+        site.wait(is_full, "status reports that logins fail")
+        story.judge("the last free slot")
+
+    with story.undisturbed("slow logins"):
+        slow = "/etc/postgresql/15/main/conf.d/slow.conf"
+        primary.paste(f"echo pre_auth_delay = 12 >{slow}; systemctl reload {pair.unit}\n")
+        site.wait(lambda: primary.status()["status"] == "critical", "status reports slow logins")
+        time.sleep(AWAY_SECONDS)
+        primary.paste(f"rm {slow}; systemctl reload {pair.unit}\n")
+
+
+def test_status_warns_of_a_postgresql_replica_that_does_not_follow(make_story):
+    story = make_story(databases.Postgresql)
+    pair, primary, replica = story.pair, story.primary, story.replica
+
+    def change_behind_replica(*statements):
+        replica.paste(f"systemctl stop {pair.unit}\n")
+        for statement in statements:
+            assert pair.query(primary, statement)
+        replica.paste(f"systemctl start {pair.unit}\n")
+        time.sleep(AWAY_SECONDS)  # the warning must outlast the one about the stopped server
+        story.wait_warning(statements[0])
+
+    with story.undisturbed("a changed password"):
+        change_behind_replica("alter role replicator password 'changed'")
+        story.site.follow(f"sed -i s/{stock.PASSWORD}/changed/ ~postgres/.pgpass\n")
+    with story.undisturbed("recycled WAL"):
+        change_behind_replica("alter system set wal_keep_size = 0", "select pg_reload_conf()",
+                              *["select pg_switch_wal()", "checkpoint"] * 4)
+        pair.rejoin(replica)
+
+
+@pytest.mark.parametrize("fill", (
+    f"{BIN}/pg_upgrade -b {BIN} -d {DATA}.old -D {DATA}",
+    f"{BIN}/pg_ctl -D {DATA} -o '-p 5433' -l log start && {BIN}/psql -q -p 5433 -f dump && "
+    f"{BIN}/pg_ctl -D {DATA} stop"), ids=("pg_upgrade", "dump"))
+def test_the_only_postgresql_primary_keeps_running_on_a_lower_timeline(make_story, fill):
+    story = make_story(databases.Postgresql)
+    story.drain()
+    story.primary.paste(f"""systemctl stop vipgossipd
+su - postgres -c '{BIN}/pg_dumpall -f dump'
+systemctl stop {story.pair.unit}
+systemctl start vipgossipd
+mv {DATA} {DATA}.old
+su - postgres -c "cd {DATA}.old && touch postgresql.conf && cp /etc/postgresql/15/main/pg_*.conf ."
+su - postgres -c "{BIN}/initdb -N {DATA} && {fill}"
+systemctl start {story.pair.unit}
+""".replace("", ""))
+    story.judge("the new database's start")
+    story.wait_warning("the replica of the former database")
+    story.rejoin()
+
+
+def test_an_old_postgresql_primary_that_cannot_log_in_gets_no_write(make_story):
+    story = make_story(databases.Postgresql)
+    story.cut_power()
+    story.fail_over()
+    assert story.pair.query(story.primary, "alter role replicator password 'changed'")
+    story.power_on(as_primary=True)
+    story.stumble()
+
+
+def test_an_old_redis_primary_with_a_role_check_gets_no_write(make_story):
+    story = make_story(databases.RoleCheckedRedis)
+    story.cut_power()
+    story.fail_over()
+    story.power_on(as_primary=True)
+    story.stumble()
+    story.rejoin()
 
 
 def test_a_postgresql_pair_loses_no_write_under_default_settings(make_story):
@@ -172,7 +327,7 @@ def test_a_postgresql_pair_loses_no_write_under_default_settings(make_story):
 
 @pytest.mark.two_holders("a killed holder")
 def test_a_scripted_redis_pair_loses_no_write_under_default_settings(make_story):
-    story = make_story(databases.Redis)
+    story = make_story(databases.ScriptedRedis)
     story.drain(IN_FLIGHT)
     story.upgrade(story.replica)
     story.upgrade(story.primary, moves_vip=True)
@@ -181,3 +336,24 @@ def test_a_scripted_redis_pair_loses_no_write_under_default_settings(make_story)
     story.fail_over()
     story.power_on()
     story.rejoin()
+
+
+@pytest.mark.two_holders("a partition")
+def test_a_scripted_redis_primary_that_was_cut_off_gets_no_write_after_its_return(make_story):
+    story = make_story(databases.ScriptedRedis)
+    site, old = story.site, story.primary
+    # Nothing can save what a client on the old primary's own host writes during the cut.
+    (local,) = (one for one in story.writers if one.name == old.hostname)
+    story.writers.remove(local)
+    site.net.isolate(old.host.name)
+    time.sleep(AWAY_SECONDS)
+    assert story.replica in site.holders(VIP)
+    changes = site.watch.changes(VIP)
+    site.net.heal()
+    story.swap()
+    story.cut_ns = time.monotonic_ns()
+    story.lost.update(local.confirmed)
+    story.writers.append(local)
+    story.wait_well()
+    story.judge("the cut", IN_FLIGHT)
+    safety.require(site.watch.changes(VIP) == changes, "the old primary took the VIP back")

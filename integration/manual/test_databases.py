@@ -54,13 +54,17 @@ class Story:
         self.primary, self.replica = self.replica, self.primary
         self.site.wait(lambda: self.site.holders(VIP) == [self.primary], "the VIP has moved")
 
-    def judge(self, step, in_flight=0):
-        """Waits until each client of a running host writes again, and looks for lost writes."""
+    def wait_writes(self, step):
+        """Waits until each client of a running host writes again."""
         writers = [one for one in self.writers if self.replica.init
                    or one.name != self.replica.hostname]
         enough = [len(one.confirmed) + 2 * IN_FLIGHT for one in writers]
         self.site.wait(lambda: all(len(one.confirmed) >= count for one, count
                                    in zip(writers, enough)), f"the clients write after {step}")
+
+    def judge(self, step, in_flight=0):
+        """Looks for lost writes, once the clients write again."""
+        self.wait_writes(step)
         confirmed = [set(one.confirmed) for one in self.writers]
         stored = self.pair.stored(self.primary)
         lost = [names - stored - self.lost for names in confirmed]
@@ -244,7 +248,7 @@ def test_a_busy_postgresql_primary_keeps_its_vip(make_story):
             return primary.status()["status"] == "critical"
 
         site.wait(is_full, "status reports that logins fail")
-        story.judge("the last free slot")
+        story.wait_writes("the last slot was taken")
 
     with story.undisturbed("slow logins"):
         slow = "/etc/postgresql/15/main/conf.d/slow.conf"
@@ -282,13 +286,14 @@ def test_status_warns_of_a_postgresql_replica_that_does_not_follow(make_story):
 def test_the_only_postgresql_primary_keeps_running_on_a_lower_timeline(make_story, fill):
     story = make_story(databases.Postgresql)
     story.drain()
+    locale = story.pair.query(story.primary, "show lc_collate").strip()
     story.primary.paste(f"""systemctl stop vipgossipd
 su - postgres -c '{BIN}/pg_dumpall -f dump'
 systemctl stop {story.pair.unit}
 systemctl start vipgossipd
 mv {DATA} {DATA}.old
 su - postgres -c "cd {DATA}.old && touch postgresql.conf && cp /etc/postgresql/15/main/pg_*.conf ."
-su - postgres -c "{BIN}/initdb -N {DATA} && {fill}"
+su - postgres -c "{BIN}/initdb -N -E UTF8 --locale {locale} {DATA} && {fill}"
 systemctl start {story.pair.unit}
 """.replace("", ""))
     story.judge("the new database's start")

@@ -7,7 +7,7 @@ import time
 
 import pytest
 
-from lab import earlier, members, timing, web
+from lab import chat, earlier, members, timing, web
 
 pytestmark = pytest.mark.skipif(shutil.which("chromedriver") is None, reason="no browser here")
 HELD_BY_N1 = r"^10\.77\.0\.100 is held by n1$"
@@ -238,4 +238,20 @@ def test_the_page_shows_flapping_beside_the_previous_release(make_cluster, serve
     browser.wait_text("#problems li", "(?s)keeps falling silent.*once n1 is back")
     assert browser.text("#headline") == "Node n1 is dead"
     assert "warning ends" in browser.text("#problems")
+    assert browser.complaints() == []
+
+
+@timing.sensitive()
+def test_a_second_primary_is_never_shown_as_protection(make_cluster, api, serve, browser):
+    cluster = make_cluster(2)
+    roles = chat.Chat(cluster, api, role=True)
+    cluster.start("n2").wait_holder("n2")
+    browser.open(serve(cluster["n2"]).url)
+    cluster.start("n1")
+    browser.wait_text("#problems", "no longer fails over")
+    browser.wait_text("#vips", r"(?s)but unprotected.*Standbys\s+0\s+Second primary\s+n1")
+    browser.wait_text("#events", "n1 is a second primary, so web cannot fail over to it")
+    roles.serve("n1", False)
+    browser.wait_text("#events", "n1 is no longer a second primary for web")
+    assert "web is protected" not in browser.run("return document.body.innerText")
     assert browser.complaints() == []

@@ -235,3 +235,20 @@ def test_a_hung_sole_holder_keeps_its_clients_beside_a_drained_standby(mixed):
     cluster.wait_until(lambda: connect(cluster).at == "n2", "n2 serves", 5)
     cluster["n1"].kill(signal.SIGCONT)
     assert_serves_alone(cluster, "n1")
+
+
+@pytest.mark.two_holders("a partition")
+@pytest.mark.parametrize("cut", [["n1"], ["n2"], ["n1", "n2"]], ids="+".join)
+def test_exactly_one_holder_of_a_vip_that_stays_yields_after_a_cut(mixed, first, cut):
+    cluster = mixed(2, settings={"hook": ["/bin/true"]})
+    for node in cluster.nodes.values():
+        node.host.ns.ip(f"route add default via {cluster.net.hosts[network.CLIENT].v4}")
+    for name in cut:
+        cluster.net.isolate(name)
+    cluster.wait_alive("n1", "n2", "dead")
+    cluster.wait_until(lambda: cluster.holders() == {"n1", "n2"}, "both hold the VIP")
+    cluster.quiet(1, lambda: cluster.holders() == {"n1", "n2"})
+    winner = "n2" if cut == ["n1"] and first == NEW else "n1"
+    cluster.net.heal()
+    cluster.quiet(5, lambda: winner in cluster.holders())
+    assert_serves_alone(cluster, winner)

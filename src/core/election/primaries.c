@@ -72,13 +72,26 @@ static uint64_t nodes_with_group(const struct core *core, uint8_t vip)
     return ret;
 }
 
+/* Has a check begun to fail on the holder, as after its demotion? That makes it ready only for a
+ * vacant VIP [SPEC R79], but so does a preempt_delay. */
+static bool is_holder_failing(const struct core *core, uint8_t vip)
+{
+    const uint8_t holder = election_other_holder(core, vip);
+    if (holder == NODE_NONE)
+        return false;
+    const enum vip_ready ready = members_entry(core, holder, vip)->ready;
+    if (ready == VIP_READY_VACANT)
+        return core->config.vips[vip].preempt_delay_ns == 0;
+    return ready == VIP_READY_NO && core->members[holder].record.failed_check != ID_NONE;
+}
+
 /* Is the node known to be a second primary before SWITCHOVER_NS have passed? A node that has had
- * the role ever since its start was not promoted just now. */
+ * the role ever since its start was not promoted just now, unless the holder is being demoted. */
 static bool needs_no_timer(const struct core *core, uint8_t vip, uint8_t node, bool is_beside)
 {
-    if (node == core->config.self)
-        return is_beside && !core->primaries[vip].has_lacked_role;
-    return entry_is_second(members_entry(core, node, vip));
+    if (node != core->config.self)
+        return entry_is_second(members_entry(core, node, vip));
+    return is_beside && !core->primaries[vip].has_lacked_role && !is_holder_failing(core, vip);
 }
 
 static void judge_node(struct core *core, uint8_t vip, uint8_t node, enum role role)

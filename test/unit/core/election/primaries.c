@@ -12,6 +12,7 @@ enum {
 static struct cluster *cluster;
 static struct cluster_config config;
 static bool has_one_primary;
+static uint8_t fall;
 static int appearances[C + 1]; /* of second primaries, less their ends, as each node reports them */
 
 static void configure(void *, uint8_t, struct core_config *ret)
@@ -19,7 +20,7 @@ static void configure(void *, uint8_t, struct core_config *ret)
     ret->check_count = 1;
     ret->first_result_ns = NS_PER_M;
     ret->roles = 1;
-    ret->checks[0] = (struct core_check){.rise = 1, .fall = 1, .is_general = true, .id = 7};
+    ret->checks[0] = (struct core_check){.rise = 1, .fall = fall, .is_general = true, .id = 7};
     for (uint8_t vip = 0; vip < ret->vip_count; vip++) {
         ret->vips[vip].has_one_primary = has_one_primary;
         ret->vips[vip].group = 1;
@@ -43,6 +44,7 @@ static int set_up(void **)
     config.watch = watch;
     appearances[A] = appearances[B] = appearances[C] = 0;
     has_one_primary = true;
+    fall = 1;
     return 0;
 }
 
@@ -230,6 +232,40 @@ static void test_a_switchover_that_promotes_first_needs_no_operator(void **)
     assert_true(appearances[A] == 0 && appearances[B] == 0);
 }
 
+/* B's daemon restarts, and finds the role, after the first failed run of A's check. */
+static void restart_b_beside_failing_holder(void)
+{
+    fall = 2;
+    start_two_primaries(0);
+    set_role(A, false);
+    restart(B, true);
+    assert_holders(BIT(A));
+}
+
+static void test_a_node_that_restarts_after_the_demotion_needs_no_operator(void **)
+{
+    restart_b_beside_failing_holder();
+    set_role(A, false);
+    run(1);
+    assert_holders(BIT(B));
+}
+
+static void test_it_is_a_second_primary_as_soon_as_the_holder_passes_again(void **)
+{
+    restart_b_beside_failing_holder();
+    set_role(A, true);
+    run(1);
+    assert_int_equal(seconds_seen_by(B), BIT(B));
+}
+
+static void test_a_holder_with_a_preempt_delay_does_not_look_demoted(void **)
+{
+    config.preempt_delay_ns = DELAY_NEVER_NS;
+    start_two_primaries(0);
+    restart(B, true);
+    assert_int_equal(seconds_seen_by(B), BIT(B));
+}
+
 static void test_each_node_has_thirty_seconds_of_its_own(void **)
 {
     config.node_count = 3;
@@ -320,6 +356,9 @@ int main(void)
         TEST(test_a_role_that_several_may_have_fails_over),
         TEST(test_nothing_that_happens_to_the_holder_moves_the_vip),
         TEST(test_a_switchover_that_promotes_first_needs_no_operator),
+        TEST(test_a_node_that_restarts_after_the_demotion_needs_no_operator),
+        TEST(test_it_is_a_second_primary_as_soon_as_the_holder_passes_again),
+        TEST(test_a_holder_with_a_preempt_delay_does_not_look_demoted),
         TEST(test_each_node_has_thirty_seconds_of_its_own),
         TEST(test_a_second_primary_that_was_rebuilt_can_be_promoted),
         TEST(test_a_take_gives_a_second_primary_the_vip_for_good),

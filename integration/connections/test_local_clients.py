@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: MIT
 """No container of a former holder stays connected to that host's service [SPEC C9]."""
+import contextlib
 import functools
 
 import pytest
 
+from lab import bridges, conntrack, timing
 from lab import moves as lab
-from lab import timing
 from lab.moves import RESET, lost, waiting
 
 pytestmark = pytest.mark.root("rewrite packets")
@@ -101,3 +102,110 @@ def test_a_standby_that_restarts_leaves_its_connections_to_the_holder_alone(make
     moves.wait_holder("n2")
     assert waiting(talks, 1) == ["nothing"] * 6
     assert lost(talks) == []
+
+
+@pytest.mark.parametrize("move", ["drain", "stop_cleanly"])
+@timing.sensitive()
+def test_a_container_on_a_socket_of_the_host_is_reset_while_others_are_kept(make_moves, move):
+    moves = make_moves(keep_connections="10m")
+    talks = connect(moves)
+    kept = talks[1::2] + [moves.talk(vip) for vip in lab.VIPS]
+    getattr(moves.cluster["n1"], move)()
+    moves.wait_holder("n2")
+    assert waiting(talks[::2], 15) == [RESET] * 2
+    assert lost(kept) == []
+
+
+def serve_udp(moves):
+    """Each node answers with its name on UDP port 53, and its box on the published port 54."""
+    for name in ("n1", "n2"):
+        host = moves.ns(name)
+        box = moves.boxes[name]
+        for ns, port, title in ((host, "53/udp", name), (box, "54/udp", f"box-{name}")):
+            servers = bridges.Servers(ns, is_careful=True)
+            moves.closers.append(servers.close)
+            servers.listen(port, bridges.signed(title))
+        for family, target in (("ip", "172.18.0.2"), ("ip6", "fd18::2")):
+            host.run("nft", f"add rule {family} nat pre fib daddr type local udp dport 54 "
+                     f"dnat to {target}")
+
+
+def open_udp(moves, ns, port):
+    sockets = [bridges.Connection(ns, vip, f"{port}/udp") for vip in lab.VIPS]
+    moves.closers.extend(one.close for one in sockets)
+    return sockets
+
+
+def wait_udp(moves, sockets, name):
+    moves.cluster.wait_until(lambda: all(one.name(0.2) == name for one in sockets),
+                             f"{name} answers on the same UDP sockets")
+
+
+@pytest.mark.parametrize("move, keep, zone", [
+    ("drain", {}, 0), ("stop_cleanly", {"keep_connections": "10m"}, 0), ("drain", {}, 7)])
+@timing.sensitive()
+def test_the_udp_sockets_of_a_container_follow_the_vip(make_moves, move, keep, zone):
+    moves = make_moves(**keep)
+    if zone:
+        conntrack.set_zone(moves.ns("n1"), zone)
+    serve_udp(moves)
+    direct, published = (open_udp(moves, moves.container, port) for port in (53, 54))
+    wait_udp(moves, direct, "n1")
+    wait_udp(moves, published, "box-n1")
+    talks = connect(moves)
+    getattr(moves.cluster["n1"], move)()
+    wait_udp(moves, direct, "n2")
+    wait_udp(moves, published, "box-n2")
+    if not keep:
+        assert_reset(moves, talks)
+        moves.move("n1")
+        wait_udp(moves, direct, "n1")
+
+
+@pytest.mark.two_holders("a killed holder")
+@timing.sensitive()
+def test_the_udp_sockets_follow_once_a_killed_daemon_starts_again(make_moves):
+    moves = make_moves(preempt=False)
+    serve_udp(moves)
+    direct, published = (open_udp(moves, moves.container, port) for port in (53, 54))
+    wait_udp(moves, direct, "n1")
+    wait_udp(moves, published, "box-n1")
+    moves.cluster["n1"].kill()
+    moves.wait_holder("n2")
+    moves.cluster.start("n1")
+    wait_udp(moves, direct, "n2")
+    wait_udp(moves, published, "box-n2")
+
+
+@timing.sensitive()
+def test_a_connected_udp_socket_of_the_host_works_only_while_the_vip_is_there(make_moves):
+    moves = make_moves()
+    serve_udp(moves)
+    sockets = open_udp(moves, moves.ns("n1"), 53)
+    wait_udp(moves, sockets, "n1")
+    moves.move("n2")
+    assert [one.name(0.2) for one in sockets] == ["timeout"] * 2
+    wait_udp(moves, open_udp(moves, moves.ns("n1"), 53), "n2")
+    moves.move("n1")
+    wait_udp(moves, sockets, "n1")
+
+
+@pytest.mark.parametrize("move", ["drain", "stop_cleanly"])
+@timing.sensitive()
+def test_many_vips_leave_with_one_read_of_the_conntrack_table(make_cluster, move):
+    vips = [f"10.77.0.{100 + number}" for number in range(16)]
+    cluster = make_cluster(2, vip={"web": {"address": vips[0]},
+                                   **{f"v{n}": {"address": vips[n]} for n in range(1, 16)}})
+    host = cluster["n1"].host.ns
+    container = lab.add_client_container(host)
+    cluster.closers += [container.remove, lab.Server(host, "n1", lab.PORT).close]
+    cluster.start().settle("n1")
+    for vip in vips:
+        cluster.wait_holder("n1", vip)
+    talks = [lab.Talk(container, vip) for vip in vips[:12]]  # the others have no connection
+    cluster.closers.extend(talk.close for talk in talks)
+    with contextlib.closing(conntrack.Dumps(cluster["n1"].pid_of("conns"))) as dumps:
+        getattr(cluster["n1"], move)()
+        assert waiting(talks, 15) == [RESET] * len(talks)
+        cluster.wait_holder("n2", vips[-1])
+        assert dumps.count() == 1

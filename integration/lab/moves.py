@@ -157,6 +157,7 @@ class Moves:
     def __init__(self, make_cluster, nodes=3, vips=VIPS, families=("v4", "v6"), **web):
         self.cluster = make_cluster(nodes, vip={"web": {"address": list(vips), **web}})
         self.vips = vips
+        self.boxes = {}
         self.net = self.cluster.net
         self.closers = self.cluster.closers
         self.names = list(self.cluster.nodes)
@@ -231,6 +232,7 @@ class Moves:
         host = self.ns(name)
         box = netns.Netns(f"{self.net.prefix}-box-{name}")
         self.closers.append(box.remove)
+        self.boxes[name] = box
         host.ip(f"link add box type veth peer name eth0 netns {box.name}", "link set box up",
                 "addr add 172.18.0.1/16 dev box", "addr add fd18::1/64 dev box nodad")
         box.sysctl(net__ipv6__conf__eth0__accept_dad=0)

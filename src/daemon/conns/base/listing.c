@@ -1,35 +1,34 @@
 // SPDX-License-Identifier: MIT
 #include "base/listing.h"
 
-#include "base/topology.h"
-
-#include "common/array.h"
-
 #include <errno.h>
 #include <linux/inet_diag.h>
-#include <linux/netfilter/nf_conntrack_common.h>
-#include <linux/netfilter/nf_conntrack_tcp.h>
-#include <linux/netfilter/nfnetlink.h>
-#include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
 
-/* Returns the list for the connection's VIP, or nullptr if that VIP was not requested. struct flow
- * records no interface, so a link-local address that several VIPs share matches none of them. */
-static struct flows *listing_find(struct listing *listing, const struct flow *flow)
+unsigned listing_find_vip(const struct conf *conf, uint32_t vips,
+                          const struct conf_address *address)
 {
-    EACH_BIT (slot, listing->vips) {
-        const struct vip_ref vip = {listing->conf, slot};
-        const int index = vip_ref_find(vip, flow->family, flow->vip);
+    EACH_BIT (slot, vips) {
+        const struct vip_ref vip = {conf, slot};
+        const int index = vip_ref_find(vip, address->family, address->bytes);
 
         if (index >= 0)
-            return conf_address_is_ambiguous(vip.conf, vip_ref_address(vip, (unsigned)index))
-                       ? nullptr
-                       : &listing->flows[vip.index];
+            return conf_address_is_ambiguous(conf, vip_ref_address(vip, (unsigned)index)) ? VIPS_MAX
+                                                                                          : slot;
     }
-    return nullptr;
+    return VIPS_MAX;
+}
+
+/* Returns the list for the connection's VIP, or nullptr if that VIP was not requested. */
+static struct flows *listing_find(struct listing *listing, const struct flow *flow)
+{
+    const struct conf_address address = flow_address(flow, flow->vip);
+    const unsigned vip = listing_find_vip(listing->conf, listing->vips, &address);
+
+    return vip < VIPS_MAX ? &listing->flows[vip] : nullptr;
 }
 
 /* --- sockets --- */
@@ -152,6 +151,16 @@ static size_t write_filter(const struct listing *listing, struct condition *ret)
     return result < 0 ? result : list_family(diag, listing, AF_INET6);
 }
 
+int listing_add_sockets(struct netlink *diag, struct listing *listing)
+{
+    const int result = list_sockets(diag, listing);
+
+    EACH_BIT (vip, result == 0 ? listing->confirmed_vips : 0)
+        if (listing->flows[vip].count == 0)
+            return list_sockets(diag, listing);
+    return result;
+}
+
 static void note_cookie(void *arg, struct nlmsghdr *answer)
 {
     const struct inet_diag_msg *socket = nlmsg_data(answer);
@@ -161,8 +170,9 @@ static void note_cookie(void *arg, struct nlmsghdr *answer)
         memcpy(request->id.idiag_cookie, socket->id.idiag_cookie, sizeof(socket->id.idiag_cookie));
 }
 
-void listing_abort_socket(struct netlink *diag, const struct flow *flow)
+void listing_abort_socket(struct channels *kernel, const struct flow *flow)
 {
+    struct netlink *diag = &kernel->diag;
     struct inet_diag_req_v2 header = {
         .sdiag_family = flow->family,
         .sdiag_protocol = IPPROTO_TCP,
@@ -170,6 +180,7 @@ void listing_abort_socket(struct netlink *diag, const struct flow *flow)
                .idiag_dport = flow->client_port,
                .idiag_cookie = {INET_DIAG_NOCOOKIE, INET_DIAG_NOCOOKIE}}};
 
+    channels_note_progress(kernel);
     memcpy(header.id.idiag_src, flow->vip, sizeof(flow->vip));
     memcpy(header.id.idiag_dst, flow->client, sizeof(flow->client));
     /* If the connection has gone, SOCK_DESTROY would hit the listener instead. Looking up the
@@ -180,17 +191,17 @@ void listing_abort_socket(struct netlink *diag, const struct flow *flow)
         (void)netlink_command(diag, netlink_request(SOCK_DESTROY, 0, &header, sizeof(header)));
 }
 
-void listing_abort_all(struct netlink *diag, struct vip_ref vip, uint64_t idle_ms,
+void listing_abort_all(struct channels *kernel, struct vip_ref vip, uint64_t idle_ms,
                        const struct flows *spared, struct flows *aborted)
 {
     struct listing listing = {
         .conf = vip.conf, .vips = UINT32_C(1) << vip.index, .idle_ms = idle_ms};
     struct flows *found = &listing.flows[vip.index];
 
-    (void)list_sockets(diag, &listing);
+    (void)list_sockets(&kernel->diag, &listing);
     for (size_t i = 0; i < found->count; i++) {
         if (found->items[i].kind == FLOW_SOCKET && !flows_contain(spared, &found->items[i])) {
-            listing_abort_socket(diag, &found->items[i]);
+            listing_abort_socket(kernel, &found->items[i]);
             (void)flows_add(aborted, &found->items[i]);
         }
     }
@@ -199,28 +210,64 @@ void listing_abort_all(struct netlink *diag, struct vip_ref vip, uint64_t idle_m
 
 /* --- conntrack --- */
 
-/* CTA_STATUS_MASK, new in Linux 5.15; older kernels ignore it and list everything. The address
- * filter is not used, because many kernels invert it for IPv6. */
-#define ATTRIBUTE_STATUS_MASK 26
-
 /* Listing the NAT connections before a release delays that release, so it is skipped if the
  * conntrack table has more entries than this. */
 #define PREVIEW_ENTRIES_MAX 20000
 
-/* Returns the state as one of TCP_CONNTRACK_*, or TCP_CONNTRACK_NONE for another protocol. */
-static uint8_t tcp_state_of(struct nlattr *info)
+/* A server on a VIP's link may use the VIP as its gateway, so its replies are certain to return
+ * here only after SNAT to this host's own address. */
+static enum flow_kind classify_dnat(struct routing_targets *targets,
+                                    const struct conntrack_entry *entry)
 {
-    const struct netlink_attributes protocol = netlink_parse_nested(info);
-    const struct netlink_attributes tcp = netlink_parse_nested(protocol.by_type[CTA_PROTOINFO_TCP]);
-    const struct nlattr *state = tcp.by_type[CTA_PROTOINFO_TCP_STATE];
+    const bool replies_here = !conf_address_equal(&entry->source, &entry->client) &&
+                              !conf_has_vip_address(targets->conf, &entry->source);
 
-    return state != nullptr ? nla_get_u8(state) : TCP_CONNTRACK_NONE;
+    if (conf_address_equal(&entry->target, &entry->address))
+        return FLOW_TRANSLATED; /* redirected to another port of the VIP */
+    const enum routing_target target = routing_find_target(targets, &entry->target);
+    return target == ROUTING_HERE || (target == ROUTING_VIP_LINK && replies_here) ? FLOW_TRANSLATED
+                                                                                  : FLOW_ROUTED;
 }
 
-/* The range also includes SYN_RECV, ESTABLISHED, FIN_WAIT and CLOSE_WAIT. */
-static bool is_open(uint8_t state)
+bool listing_is_served(struct routing_targets *targets, const struct conntrack_entry *entry)
 {
-    return state >= TCP_CONNTRACK_SYN_SENT && state <= TCP_CONNTRACK_LAST_ACK;
+    return entry->is_translated && classify_dnat(targets, entry) == FLOW_TRANSLATED;
+}
+
+struct flow listing_flow_of(const struct conntrack_entry *entry)
+{
+    struct flow ret = {.family = entry->client.family,
+                       .vip_port = htons(entry->port),
+                       .client_port = htons(entry->client_port),
+                       .kind = FLOW_ROUTED};
+
+    memcpy(ret.vip, entry->address.bytes, sizeof(ret.vip));
+    memcpy(ret.client, entry->client.bytes, sizeof(ret.client));
+    return ret;
+}
+
+void listing_add_entry(struct listing *listing, struct routing_targets *targets,
+                       const struct conntrack_entry *entry)
+{
+    if (!entry->is_open)
+        return;
+    struct flow flow = listing_flow_of(entry);
+    struct flows *flows = entry->is_translated ? listing_find(listing, &flow) : nullptr;
+
+    if (flows != nullptr) {
+        flow.kind = classify_dnat(targets, entry);
+        (void)flows_add(flows, &flow);
+    }
+    if (!listing->is_nat_only || !entry->is_masqueraded)
+        return;
+    /* After SNAT to a VIP, it is the replies that go to the VIP. */
+    flow = listing_flow_of(&(struct conntrack_entry){.client = entry->target,
+                                                     .address = entry->source,
+                                                     .client_port = entry->target_port,
+                                                     .port = entry->source_port});
+    flows = listing_find(listing, &flow);
+    if (flows != nullptr)
+        (void)flows_add(flows, &flow);
 }
 
 struct search {
@@ -228,219 +275,28 @@ struct search {
     struct routing_targets targets;
 };
 
-/* One direction of a tracked connection. */
-struct tuple {
-    struct conf_address source;
-    struct conf_address destination;
-    uint16_t source_port;
-    uint16_t destination_port;
-    uint8_t protocol;
-    bool has_zone;
-};
-
-static bool read_tuple(struct nlattr *attribute, uint8_t family, struct tuple *ret)
-{
-    const struct netlink_attributes tuple = netlink_parse_nested(attribute);
-    const struct netlink_attributes addresses = netlink_parse_nested(tuple.by_type[CTA_TUPLE_IP]);
-    const struct netlink_attributes ports = netlink_parse_nested(tuple.by_type[CTA_TUPLE_PROTO]);
-    const bool ipv4 = family == AF_INET;
-    const size_t bytes = conf_family_bytes(family);
-
-    *ret = (struct tuple){.source.family = family,
-                          .destination.family = family,
-                          .has_zone = tuple.by_type[CTA_TUPLE_ZONE] != nullptr};
-    (void)netlink_get(ports.by_type[CTA_PROTO_SRC_PORT], &ret->source_port, sizeof(uint16_t));
-    (void)netlink_get(ports.by_type[CTA_PROTO_DST_PORT], &ret->destination_port, sizeof(uint16_t));
-    return netlink_get(addresses.by_type[ipv4 ? CTA_IP_V4_SRC : CTA_IP_V6_SRC], ret->source.bytes,
-                       bytes) &&
-           netlink_get(addresses.by_type[ipv4 ? CTA_IP_V4_DST : CTA_IP_V6_DST],
-                       ret->destination.bytes, bytes) &&
-           netlink_get(ports.by_type[CTA_PROTO_NUM], &ret->protocol, sizeof(ret->protocol));
-}
-
-/* Classifies a DNAT connection. A server on a VIP's link may use the VIP as its gateway, so its
- * replies are certain to return here only after SNAT to this host's own address. */
-static enum flow_kind classify_dnat(struct search *search, const struct tuple *request,
-                                    const struct tuple *reply)
-{
-    const bool replies_here = !conf_address_equal(&reply->destination, &request->source) &&
-                              !conf_has_vip_address(search->listing->conf, &reply->destination);
-
-    if (conf_address_equal(&reply->source, &request->destination))
-        return FLOW_TRANSLATED; /* redirected to another port of the VIP */
-    const enum routing_target target = routing_find_target(&search->targets, &reply->source);
-    return target == ROUTING_HERE || (target == ROUTING_VIP_LINK && replies_here) ? FLOW_TRANSLATED
-                                                                                  : FLOW_ROUTED;
-}
-
-/* Converts a conntrack tuple whose destination is the VIP to a struct flow. */
-static struct flow flow_of(const struct tuple *tuple)
-{
-    struct flow ret = {.family = tuple->source.family,
-                       .vip_port = tuple->destination_port,
-                       .client_port = tuple->source_port,
-                       .kind = FLOW_ROUTED};
-
-    memcpy(ret.vip, tuple->destination.bytes, sizeof(ret.vip));
-    memcpy(ret.client, tuple->source.bytes, sizeof(ret.client));
-    return ret;
-}
-
-static void visit_conntrack(void *arg, struct nlmsghdr *answer)
+static bool visit_entry(void *arg, const struct conntrack_entry *entry)
 {
     struct search *search = arg;
-    const struct nfgenmsg *header = nlmsg_data(answer);
-    const struct netlink_attributes all = netlink_parse(answer, sizeof(*header));
-    const uint32_t status = ntohl(netlink_get_u32(all.by_type[CTA_STATUS]));
-    struct tuple request;
-    struct tuple reply;
 
-    if ((status & IPS_NAT_MASK) == 0 || !is_open(tcp_state_of(all.by_type[CTA_PROTOINFO])) ||
-        !read_tuple(all.by_type[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
-        !read_tuple(all.by_type[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
-        return;
-    struct flow flow = flow_of(&request);
-    struct flows *flows =
-        (status & IPS_DST_NAT) != 0 ? listing_find(search->listing, &flow) : nullptr;
-    if (flows != nullptr) {
-        flow.kind = classify_dnat(search, &request, &reply);
-        (void)flows_add(flows, &flow);
-    }
-    flow = flow_of(&reply);
-    flows = (status & IPS_SRC_NAT) != 0 ? listing_find(search->listing, &flow) : nullptr;
-    if (flows != nullptr && search->listing->is_nat_only)
-        (void)flows_add(flows, &flow);
-}
-
-static void read_entry_count(void *arg, struct nlmsghdr *answer)
-{
-    const struct netlink_attributes all = netlink_parse(answer, sizeof(struct nfgenmsg));
-
-    (void)netlink_get(all.by_type[CTA_STATS_GLOBAL_ENTRIES], arg, sizeof(uint32_t));
-}
-
-static struct nl_msg *conntrack_request(int type, int flags, uint8_t family)
-{
-    const struct nfgenmsg header = {.nfgen_family = family, .version = NFNETLINK_V0};
-
-    return netlink_request(NFNL_SUBSYS_CTNETLINK << 8 | type, flags, &header, sizeof(header));
-}
-
-/* Call this before a dump, which walks all hash buckets even if the table is empty. */
-static uint32_t count_conntrack(struct netlink *netfilter)
-{
-    struct nl_msg *request = conntrack_request(IPCTNL_MSG_CT_GET_STATS, 0, AF_UNSPEC);
-    uint32_t entries = htonl(1);
-
-    if (netlink_query(netfilter, request, NETLINK_VISITOR(read_entry_count, &entries)) < 0)
-        return 0;
-    return ntohl(entries);
-}
-
-static void list_conntrack(struct channels *kernel, struct listing *listing)
-{
-    struct netlink *netfilter = &kernel->netfilter;
-    struct search search = {listing, {.route = &kernel->route, .conf = listing->conf}};
-    const uint32_t entries = count_conntrack(netfilter);
-
-    if (entries == 0 || (listing->is_nat_only && entries > PREVIEW_ENTRIES_MAX))
-        return;
-    struct nl_msg *request = conntrack_request(IPCTNL_MSG_CT_GET, NLM_F_DUMP, AF_UNSPEC);
-    if (!listing->is_nat_only) {
-        netlink_put_u32(request, CTA_STATUS, htonl(IPS_DST_NAT));
-        netlink_put_u32(request, ATTRIBUTE_STATUS_MASK, htonl(IPS_DST_NAT));
-    }
-    (void)netlink_query(netfilter, request, NETLINK_VISITOR(visit_conntrack, &search));
+    listing_add_entry(search->listing, &search->targets, entry);
+    return false;
 }
 
 int listing_run(struct channels *kernel, struct listing *listing)
 {
-    const int result = listing->is_nat_only ? 0 : list_sockets(&kernel->diag, listing);
+    struct search search = {listing, {.route = &kernel->route, .conf = listing->conf}};
+    const struct conntrack_visitor visitor = {visit_entry, &search};
 
-    list_conntrack(kernel, listing);
-    return result;
-}
-
-struct purge {
-    struct netlink *netfilter;
-    bool (*is_outdated)(void *arg, const struct conntrack_entry *entry);
-    void *arg;
-};
-
-static void visit_outdated(void *arg, struct nlmsghdr *answer)
-{
-    /* With CTA_ID, a newer entry with the same addresses and ports stays. */
-    static const int keys[] = {CTA_TUPLE_ORIG | NLA_F_NESTED, CTA_ZONE, CTA_ID};
-    const struct purge *purge = arg;
-    const struct nfgenmsg *header = nlmsg_data(answer);
-    const struct netlink_attributes all = netlink_parse(answer, sizeof(*header));
-    const uint32_t status = ntohl(netlink_get_u32(all.by_type[CTA_STATUS]));
-    struct tuple request;
-    struct tuple reply;
-
-    if (!read_tuple(all.by_type[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
-        !read_tuple(all.by_type[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
-        return;
-    const uint8_t state = tcp_state_of(all.by_type[CTA_PROTOINFO]);
-    struct conntrack_entry entry = {.client = request.source,
-                                    .source = reply.destination,
-                                    .address = request.destination,
-                                    .target = reply.source,
-                                    .client_port = ntohs(request.source_port),
-                                    .source_port = ntohs(reply.destination_port),
-                                    .port = ntohs(request.destination_port),
-                                    .target_port = ntohs(reply.source_port),
-                                    .protocol = request.protocol,
-                                    .is_translated = (status & IPS_DST_NAT) != 0,
-                                    .is_established = request.protocol == IPPROTO_TCP &&
-                                                      (status & IPS_ASSURED) != 0,
-                                    .is_connecting = state == TCP_CONNTRACK_SYN_SENT,
-                                    .is_open = is_open(state),
-                                    .has_zone = request.has_zone,
-                                    .key = all.by_type[CTA_TUPLE_ORIG]};
-
-    /* Open vSwitch stores arbitrary numbers in the labels of its zones. */
-    if (all.by_type[CTA_ZONE] == nullptr)
-        (void)netlink_get(all.by_type[CTA_LABELS], entry.labels, sizeof(entry.labels));
-    if (!purge->is_outdated(purge->arg, &entry))
-        return;
-    struct nl_msg *removal = conntrack_request(IPCTNL_MSG_CT_DELETE, 0, header->nfgen_family);
-    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
-        const struct nlattr *key = all.by_type[keys[i] & NLA_TYPE_MASK];
-
-        if (key != nullptr)
-            netlink_put(removal, keys[i], nla_data(key), (size_t)nla_len(key));
+    if (listing->is_nat_only) {
+        if (conntrack_count(&kernel->netfilter) <= PREVIEW_ENTRIES_MAX)
+            conntrack_sweep(kernel, (struct conntrack_filter){}, visitor);
+        return 0;
     }
-    (void)netlink_command(purge->netfilter, removal);
-}
+    const int result = listing_add_sockets(&kernel->diag, listing);
+    struct conntrack_filter filter = conntrack_filter_vips(listing->conf, listing->vips);
 
-void listing_purge_conntrack(struct netlink *netfilter,
-                             bool (*is_outdated)(void *arg, const struct conntrack_entry *entry),
-                             void *arg)
-{
-    struct purge purge = {netfilter, is_outdated, arg};
-
-    if (count_conntrack(netfilter) > 0)
-        (void)netlink_query(netfilter, conntrack_request(IPCTNL_MSG_CT_GET, NLM_F_DUMP, AF_UNSPEC),
-                            NETLINK_VISITOR(visit_outdated, &purge));
-}
-
-void listing_set_label(struct netlink *netfilter, const struct conntrack_entry *entry,
-                       unsigned label, bool is_set)
-{
-    struct nl_msg *change = conntrack_request(IPCTNL_MSG_CT_NEW, 0, entry->client.family);
-    uint32_t bit[ARRAY_SIZE(entry->labels)] = {};
-    const uint32_t none[ARRAY_SIZE(bit)] = {};
-
-    bit[label / 32] = UINT32_C(1) << label % 32;
-    netlink_put(change, CTA_TUPLE_ORIG | NLA_F_NESTED, nla_data(entry->key),
-                (size_t)nla_len(entry->key));
-    netlink_put(change, CTA_LABELS, is_set ? bit : none, sizeof(bit));
-    netlink_put(change, CTA_LABELS_MASK, bit, sizeof(bit));
-    (void)netlink_command(netfilter, change);
-}
-
-bool listing_has_label(const struct conntrack_entry *entry, unsigned label)
-{
-    return (entry->labels[label / 32] >> label % 32 & 1) != 0;
+    filter.is_translated = true;
+    conntrack_sweep(kernel, filter, visitor);
+    return result;
 }

@@ -8,7 +8,7 @@
  */
 #pragma once
 
-#include "base/listing.h"
+#include "base/conntrack.h"
 #include "base/topology.h"
 
 struct tickle {

@@ -100,41 +100,42 @@ static void find_links(struct routing_targets *targets)
     }
 }
 
-static enum routing_target find_target(struct routing_targets *targets,
-                                       const struct conf_address *address)
+static struct routing_place look_up(struct routing_targets *targets,
+                                    const struct conf_address *address)
 {
     const struct rtnetlink_path found = RTNETLINK_PATH(targets->route, .to = *address);
 
     if (found.type != RTN_UNICAST)
-        return found.type == RTN_LOCAL ? ROUTING_HERE : ROUTING_UNREACHABLE;
+        return (struct routing_place){
+            *address, found.type == RTN_LOCAL ? ROUTING_HERE : ROUTING_UNREACHABLE, 0};
     if (!targets->has_links)
         find_links(targets);
-    return is_vip_link(targets, found.ifindex) ? ROUTING_VIP_LINK : ROUTING_HERE;
+    if (is_vip_link(targets, found.ifindex))
+        return (struct routing_place){*address, ROUTING_VIP_LINK, 0};
+    return (struct routing_place){*address, ROUTING_HERE, found.has_gateway ? 0 : found.ifindex};
+}
+
+static const struct routing_place *find_place(struct routing_targets *targets,
+                                              const struct conf_address *address)
+{
+    const uint32_t slot = fnv_add(FNV_START, address->bytes, conf_family_bytes(address->family)) %
+                          ROUTING_TARGETS_MAX;
+
+    if (!conf_address_equal(&targets->known[slot].address, address))
+        targets->known[slot] = look_up(targets, address);
+    return &targets->known[slot];
 }
 
 enum routing_target routing_find_target(struct routing_targets *targets,
                                         const struct conf_address *address)
 {
-    const uint32_t slot = fnv_add(FNV_START, address->bytes, conf_family_bytes(address->family)) %
-                          ROUTING_TARGETS_MAX;
-
-    if (!conf_address_equal(&targets->known[slot].address, address)) {
-        targets->known[slot].address = *address;
-        targets->known[slot].target = find_target(targets, address);
-    }
-    return targets->known[slot].target;
+    return find_place(targets, address)->target;
 }
 
 uint32_t routing_find_container_link(struct routing_targets *targets,
                                      const struct conf_address *address)
 {
-    const struct rtnetlink_path found = RTNETLINK_PATH(targets->route, .to = *address);
-
-    if (found.type != RTN_UNICAST || found.has_gateway)
-        return 0;
-    if (!targets->has_links)
-        find_links(targets);
-    return is_vip_link(targets, found.ifindex) ? 0 : found.ifindex;
+    return find_place(targets, address)->container_link;
 }
 
 struct conf_address routing_local_source(struct netlink *route, const struct conf_address *vip)

@@ -44,6 +44,12 @@ enum routing_target {
     ROUTING_UNREACHABLE,
 };
 
+struct routing_place {
+    struct conf_address address;
+    enum routing_target target;
+    uint32_t container_link; /* see routing_find_container_link() */
+};
+
 /* Caches route lookups while connections are listed. Set `route` and `conf`, and zero the rest. */
 struct routing_targets {
     struct netlink *route;
@@ -51,10 +57,7 @@ struct routing_targets {
     bool has_links;
     unsigned link_count;
     uint32_t links[ROUTING_LINKS_MAX];
-    struct {
-        struct conf_address address;
-        enum routing_target target;
-    } known[ROUTING_TARGETS_MAX];
+    struct routing_place known[ROUTING_TARGETS_MAX];
 };
 
 /* Determines where the target address of a DNAT connection is. */

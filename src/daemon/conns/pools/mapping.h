@@ -5,7 +5,7 @@
  */
 #pragma once
 
-#include "base/listing.h"
+#include "base/conntrack.h"
 
 #include "ipc/ports.h"
 

@@ -104,13 +104,13 @@ static bool reset_connection(struct netlink *netfilter, const struct conntrack_e
 {
     if (!entry->is_open || !entry->is_established)
         return true;
-    listing_set_label(netfilter, entry, LABEL_ENDED, true);
+    conntrack_set_label(netfilter, entry, LABEL_ENDED, true);
     if (!tickle_container(entry, true) && !*has_warned) {
         *has_warned = true;
         log_warning("cannot reset a container's connection, which may hang: the firewall drops the "
                     "packet; accept all output to Docker's bridges");
     }
-    return listing_has_label(entry, LABEL_ENDED); /* the previous sweep has labelled it */
+    return conntrack_has_label(entry, LABEL_ENDED); /* the previous sweep has labelled it */
 }
 
 /* Before an exit, gives a busy kernel the time to pass tickles, ACKs and resets. */
@@ -137,9 +137,9 @@ static bool visit_tcp(struct sweep *sweep, unsigned vip, const struct conntrack_
         return true;
     /* The guard of any stopped cluster resets orphaned connections, so a daemon that takes a
      * connection over must clear that label. */
-    if (listing_has_label(entry, LABEL_ORPHANED) != sweep->is_last)
-        listing_set_label(&sweep->outgoing->kernel->netfilter, entry, LABEL_ORPHANED,
-                          sweep->is_last);
+    if (conntrack_has_label(entry, LABEL_ORPHANED) != sweep->is_last)
+        conntrack_set_label(&sweep->outgoing->kernel->netfilter, entry, LABEL_ORPHANED,
+                            sweep->is_last);
     if (sweep->fates[vip] == FATE_TEST) {
         if (egress_find_sender(source, &entry->client) == nullptr)
             return end_entry(sweep, entry); /* another container uses the address now */
@@ -179,10 +179,10 @@ static bool visit_entry(void *arg, const struct conntrack_entry *entry)
     const bool is_tcp = entry->protocol == IPPROTO_TCP;
 
     /* Once its SYN has a reply, a TCP connection would not survive a change of its source. */
-    if (!listing_has_label(entry, LABEL_TRANSLATED))
+    if (!conntrack_has_label(entry, LABEL_TRANSLATED))
         return (!is_tcp || entry->is_connecting) &&
                egress_find_bypassed(&outgoing->egress, route, entry) < VIPS_MAX;
-    if (listing_has_label(entry, LABEL_ENDED))
+    if (conntrack_has_label(entry, LABEL_ENDED))
         return end_entry(sweep, entry);
     EACH_BIT (vip, outgoing->watched) {
         if (!conf_address_equal(&outgoing->addresses[vip].address, &entry->source))
@@ -240,7 +240,8 @@ static struct sweep run_sweep(struct sweep sweep)
 
         sweep.fates[vip] = (sweep.cut & BIT(vip)) != 0 ? FATE_END : fate;
     }
-    listing_purge_conntrack(&outgoing->kernel->netfilter, visit_entry, &sweep);
+    conntrack_sweep(outgoing->kernel, (struct conntrack_filter){},
+                    (struct conntrack_visitor){visit_entry, &sweep});
     plan_next_sweep(&sweep);
     if (outgoing->egress.wanted == 0 && !sweep.has_tcp && !sweep.is_ending)
         egress_rules_remove_guard(&outgoing->egress.rules);
@@ -350,7 +351,8 @@ struct ipc_egress_counts outgoing_count(const struct outgoing *outgoing)
     struct census census = {outgoing, {.type = IPC_EGRESS_COUNTS}};
 
     if (outgoing->egress.wanted != 0)
-        listing_purge_conntrack(&outgoing->kernel->netfilter, count_entry, &census);
+        conntrack_sweep(outgoing->kernel, (struct conntrack_filter){},
+                        (struct conntrack_visitor){count_entry, &census});
     return census.counts;
 }
 
@@ -372,13 +374,15 @@ static bool end_leftover(void *netfilter, const struct conntrack_entry *entry)
 {
     bool has_warned = false;
 
-    return listing_has_label(entry, LABEL_TRANSLATED) &&
+    return conntrack_has_label(entry, LABEL_TRANSLATED) &&
            reset_connection(netfilter, entry, &has_warned);
 }
 
-void outgoing_clean_up(struct netlink *netfilter)
+void outgoing_clean_up(struct channels *kernel)
 {
-    listing_purge_conntrack(netfilter, end_leftover, netfilter);
+    const struct conntrack_visitor visitor = {end_leftover, &kernel->netfilter};
+
+    conntrack_sweep(kernel, (struct conntrack_filter){}, visitor);
     await_resets();
-    listing_purge_conntrack(netfilter, end_leftover, netfilter);
+    conntrack_sweep(kernel, (struct conntrack_filter){}, visitor);
 }

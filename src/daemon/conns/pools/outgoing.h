@@ -75,4 +75,4 @@ struct ipc_egress_counts outgoing_count(const struct outgoing *outgoing);
 void outgoing_close(struct outgoing *outgoing);
 
 /* Ends the connections that any daemon has left. Call it before removing the guards. */
-void outgoing_clean_up(struct netlink *netfilter);
+void outgoing_clean_up(struct channels *kernel);

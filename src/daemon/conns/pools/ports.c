@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: MIT
 #include "pools/ports.h"
 
+#include "base/listing.h"
 #include "base/parking.h"
 
 #include "common/array.h"
@@ -42,15 +43,9 @@
 
 /* --- conntrack --- */
 
-struct sweep {
-    const struct ports *ports;
-    uint32_t local; /* a bit for each VIP that is on this host */
-    uint32_t cut;   /* a bit for each VIP that keeps no translated connection */
-};
-
 /* A program on this host connects from the address itself. Once that has left, its packets cannot
  * even be sent, so no reset would ever come. */
-static void abort_local_client(struct netlink *diag, const struct conntrack_entry *entry)
+static void abort_local_client(struct channels *kernel, const struct conntrack_entry *entry)
 {
     struct flow flow = {.family = entry->address.family,
                         .vip_port = htons(entry->client_port),
@@ -58,14 +53,14 @@ static void abort_local_client(struct netlink *diag, const struct conntrack_entr
 
     memcpy(flow.vip, entry->address.bytes, sizeof(flow.vip));
     memcpy(flow.client, entry->address.bytes, sizeof(flow.client));
-    listing_abort_socket(diag, &flow);
+    listing_abort_socket(kernel, &flow);
 }
 
-static bool is_outdated(void *arg, const struct conntrack_entry *entry)
+bool ports_is_outdated(void *arg, const struct conntrack_entry *entry)
 {
-    const struct sweep *sweep = arg;
+    const struct ports_sweep *sweep = arg;
     const struct ports *ports = sweep->ports;
-    const unsigned vip = conf_vip_among(ports->conf, ports->needs_sweep, &entry->address);
+    const unsigned vip = conf_vip_among(ports->conf, sweep->vips, &entry->address);
 
     if (vip == VIPS_MAX || entry->port == 0)
         return false;
@@ -74,7 +69,7 @@ static bool is_outdated(void *arg, const struct conntrack_entry *entry)
 
     if (!is_local && entry->protocol == IPPROTO_TCP &&
         conf_address_equal(&entry->client, &entry->address))
-        abort_local_client(&ports->kernel->diag, entry);
+        abort_local_client(ports->kernel, entry);
     if (entry->is_translated && (sweep->cut & BIT(vip)) != 0)
         return true;
     if (fate == MAPPING_VALID_IF_HOST)
@@ -82,19 +77,32 @@ static bool is_outdated(void *arg, const struct conntrack_entry *entry)
     return fate == MAPPING_OUTDATED;
 }
 
+struct ports_sweep ports_begin_sweep(struct ports *ports)
+{
+    struct ports_sweep ret = {.ports = ports, .vips = ports->needs_sweep};
+
+    EACH_BIT (vip, ret.vips)
+        if (rtnetlink_is_local(&ports->kernel->route, conf_first_address(ports->conf, vip), 0))
+            ret.local |= BIT(vip);
+    ports->needs_sweep = 0;
+    return ret;
+}
+
 /* Deletes outdated conntrack entries. The rules already reject their packets; now the next packet
  * of a UDP client finds the new container or holder. */
 static void sweep_conntrack(struct ports *ports, uint32_t cut)
 {
-    struct sweep sweep = {ports, 0, cut};
+    struct ports_sweep sweep = ports_begin_sweep(ports);
 
-    if (ports->needs_sweep == 0)
-        return;
-    EACH_BIT (vip, ports->needs_sweep)
-        if (rtnetlink_is_local(&ports->kernel->route, conf_first_address(ports->conf, vip), 0))
-            sweep.local |= BIT(vip);
-    listing_purge_conntrack(&ports->kernel->netfilter, is_outdated, &sweep);
-    ports->needs_sweep = 0;
+    sweep.cut = cut;
+    if (sweep.vips != 0)
+        conntrack_sweep(ports->kernel, conntrack_filter_vips(ports->conf, sweep.vips),
+                        (struct conntrack_visitor){ports_is_outdated, &sweep});
+}
+
+static bool needs_own_sweep(const struct ports *ports)
+{
+    return (ports->needs_sweep & ~ports->moving) != 0;
 }
 
 /* --- notifications --- */
@@ -455,7 +463,7 @@ void ports_watch(const struct ports *ports, struct loop *loop)
     loop_watch(loop, ports->checker_fd, POLLIN);
     loop_watch(loop, ports->tables_fd, POLLIN);
     loop_watch(loop, ports->routes_fd, POLLIN);
-    if (ports->needs_sweep != 0)
+    if (needs_own_sweep(ports))
         loop_wake_at(loop, ports->sweep_ns);
     if (ports->held != 0 || ports->has_new_route)
         loop_wake_at(loop, ports->review_ns);
@@ -489,7 +497,7 @@ void ports_step(struct ports *ports, const struct loop *loop)
         (void)write_guard(ports);
     if (was_swept)
         ports->sweep_ns = clock_now_ns() + SWEEP_DELAY_NS;
-    else if (clock_now_ns() >= ports->sweep_ns)
+    else if (needs_own_sweep(ports) && clock_now_ns() >= ports->sweep_ns)
         sweep_conntrack(ports, 0);
     outgoing_step(&ports->outgoing);
 }

@@ -23,6 +23,7 @@ struct ports {
     int routes_fd;        /* an address comes or goes */
     uint32_t needs_sweep; /* a bit for each VIP whose conntrack entries may be outdated */
     uint64_t sweep_ns;    /* when to delete those entries */
+    uint32_t moving;      /* set by the caller: VIPs that can wait for the sweep of their move */
     uint64_t guarded_ns;  /* when the guard was last written */
     bool is_guard_damaged;
     bool has_warned;
@@ -43,6 +44,19 @@ struct ports {
 void ports_watch(const struct ports *ports, struct loop *loop);
 /* Handles what loop_wait() has reported, and does the work that is due. */
 void ports_step(struct ports *ports, const struct loop *loop);
+
+/* The state of one sweep of the conntrack table. Each mask has a bit for each VIP. */
+struct ports_sweep {
+    const struct ports *ports;
+    uint32_t vips;  /* their entries may be outdated */
+    uint32_t local; /* they are on this host */
+    uint32_t cut;   /* they keep no translated connection */
+};
+
+/* Hands the pending sweep to the caller, who must pass the entries of its `vips` to
+ * ports_is_outdated(), with the result as `arg`. */
+struct ports_sweep ports_begin_sweep(struct ports *ports);
+bool ports_is_outdated(void *arg, const struct conntrack_entry *entry);
 
 /* Ends the mappings of the addresses that are in no pool of `next`. Call it before replacing the
  * configuration. */

@@ -5,18 +5,26 @@
  */
 #pragma once
 
+#include "base/listing.h"
 #include "preserve/preserve_vip.h"
 
-/* Acts on the engine's order, and requests a listing if one is needed. */
+/* Acts on the engine's order. */
 void leftovers_step(struct preserve_vip *state);
 
-/* Ends the connections of local clients among `found`, if that is due. Call it with every listing,
- * even a failed one, which may still have the NAT connections. */
-void leftovers_on_listed(struct preserve_vip *state, const struct flows *found);
-
-/* Returns true if local clients may be left that no handover has ended: no successor was known at
- * the release, an earlier daemon had the VIP, or their connections were preserved until now. */
+/* Returns true if local clients may be left that are due to be ended: the VIP has been handed over,
+ * an earlier daemon had it, or their connections were preserved until now. */
 bool leftovers_has_local(const struct preserve_vip *state);
+
+/* The work that shares one sweep of the conntrack table. Each mask has a bit for each VIP. */
+struct leftovers_sweep {
+    uint32_t ending;         /* their local clients are to be ended */
+    struct listing *listing; /* is filled as by listing_run() */
+    uint32_t visited;        /* `visitor` gets at least their entries; 0 if there is none */
+    struct conntrack_visitor visitor;
+};
+
+/* Does that work. Returns 0, or -errno if the sockets cannot be listed; the rest is still done. */
+[[nodiscard]] int leftovers_sweep(struct preserve_context *context, struct leftovers_sweep work);
 
 /* Aborts the sockets whose clients the holder resets. If the VIP returned, such a socket would
  * silently discard the segments of a client that has reconnected from the same port. */

@@ -1,92 +1,83 @@
 // SPDX-License-Identifier: MIT
 #include "preserve/local.h"
 
-#include "base/listing.h"
-#include "base/tickle.h"
-#include "base/topology.h"
-
 #include <arpa/inet.h>
-#include <string.h>
 
-/* Returns true if the client is attached to this host, but not by the link of a VIP. A host on a
- * second network cannot be told from a container. */
-static bool is_from_container(struct routing_targets *targets, const struct vip_link *link,
-                              const struct flow *flow)
+/* A container is attached to this host, but not by the link of a VIP. A host on a second network
+ * cannot be told from one. */
+bool local_has_client(const struct preserve_vip *state, struct routing_targets *targets,
+                      const struct flow *flow)
 {
     const struct conf_address client = flow_address(flow, flow->client);
 
-    /* This lookup is cached, and rules out most clients. */
-    if (routing_find_target(targets, &client) != ROUTING_HERE)
-        return false;
+    if (vip_link_has_client(&state->link, state->vip, flow))
+        return true;
     const uint32_t ifindex = routing_find_container_link(targets, &client);
 
-    return ifindex != 0 && ifindex != link->device.ifindex;
+    return ifindex != 0 && ifindex != state->link.device.ifindex;
 }
 
-struct flows local_select(const struct preserve_vip *state, const struct flows *found)
+static bool must_end(const struct preserve_vip *state, struct routing_targets *targets,
+                     const struct flow *flow)
 {
-    struct routing_targets targets = {.route = &state->context->kernel->route,
-                                      .conf = state->vip.conf};
-    struct flows ret = {};
+    return !flows_contain(&state->former.flows, flow) && local_has_client(state, targets, flow);
+}
+
+void local_abort_sockets(struct preserve_vip *state, const struct flows *found)
+{
+    struct routing_targets targets = preserve_new_targets(state->context);
 
     for (size_t i = 0; i < found->count; i++) {
         const struct flow *flow = &found->items[i];
 
-        if (flow_is_served(flow) && !flows_contain(&state->former.flows, flow) &&
-            (vip_link_has_client(&state->link, state->vip, flow) ||
-             is_from_container(&targets, &state->link, flow)))
-            (void)flows_add(&ret, flow);
+        if (flow->kind == FLOW_SOCKET && must_end(state, &targets, flow)) {
+            listing_abort_socket(state->context->kernel, flow);
+            (void)flows_add(&state->former.aborted_local, flow);
+        }
     }
-    flows_sort(&ret);
-    return ret;
+    flows_sort(&state->former.aborted_local);
 }
 
-static bool is_listed(void *flows, const struct conntrack_entry *entry)
+/* The entry of a UDP flow never expires while its client keeps sending. Only one that is
+ * masqueraded, or that DNAT leads to another host, works without the VIP. */
+static bool is_stranded_udp(const struct preserve_vip *state, struct routing_targets *targets,
+                            const struct conntrack_entry *entry)
 {
-    struct flow flow = {.family = entry->address.family,
-                        .vip_port = htons(entry->port),
-                        .client_port = htons(entry->client_port)};
+    const struct flow flow = listing_flow_of(entry);
 
-    memcpy(flow.vip, entry->address.bytes, sizeof(flow.vip));
-    memcpy(flow.client, entry->client.bytes, sizeof(flow.client));
-    return entry->protocol == IPPROTO_TCP && flows_contain(flows, &flow);
+    return (entry->is_translated ? listing_is_served(targets, entry) : !entry->is_masqueraded) &&
+           local_has_client(state, targets, &flow);
 }
 
-/* Makes the client send a segment, which the new holder answers with a reset. */
-static void wake_client(const struct flow *flow)
+bool local_is_outdated(const struct preserve_vip *state, struct routing_targets *targets,
+                       const struct conntrack_entry *entry, struct flows *ended)
 {
-    const struct conntrack_entry entry = {.client = flow_address(flow, flow->client),
-                                          .address = flow_address(flow, flow->vip),
-                                          .client_port = ntohs(flow->client_port),
-                                          .port = ntohs(flow->vip_port)};
+    const struct flow flow = listing_flow_of(entry);
 
-    (void)tickle_container(&entry, true);
+    if (entry->protocol != IPPROTO_TCP)
+        return entry->protocol == IPPROTO_UDP && is_stranded_udp(state, targets, entry);
+    if (flows_contain(&state->former.aborted_local, &flow))
+        return true;
+    if (!entry->is_open || !listing_is_served(targets, entry) || !must_end(state, targets, &flow))
+        return false;
+    (void)flows_add(ended, &flow);
+    return true;
 }
 
-static void end_flows(const struct preserve_vip *state, struct flows *flows)
+void local_wake_clients(const struct preserve_vip *state, struct flows *ended)
 {
-    struct channels *kernel = state->context->kernel;
+    for (size_t i = 0; i < ended->count; i++) {
+        const struct flow *flow = &ended->items[i];
+        const struct conntrack_entry entry = {.client = flow_address(flow, flow->client),
+                                              .address = flow_address(flow, flow->vip),
+                                              .client_port = ntohs(flow->client_port),
+                                              .port = ntohs(flow->vip_port)};
 
-    /* A socket would keep the client's packets from being forwarded, and any conntrack entry would
-     * keep them from being masqueraded. */
-    for (size_t i = 0; i < flows->count; i++)
-        listing_abort_socket(&kernel->diag, &flows->items[i]);
-    listing_purge_conntrack(&kernel->netfilter, is_listed, flows);
-    for (size_t i = 0; i < flows->count; i++) {
-        const struct flow *flow = &flows->items[i];
-
+        channels_note_progress(state->context->kernel);
         /* A client that connected from the VIP was among the sockets, and a segment for it would
          * leave this host. */
         if (vip_ref_find(state->vip, flow->family, flow->client) < 0)
-            wake_client(flow);
+            (void)tickle_container(&entry, true);
     }
-}
-
-void local_end(const struct preserve_vip *state, struct flows *flows)
-{
-    /* With the address on another interface, as on an IPVS real server, the clients would only
-     * connect to this host again. */
-    if (flows->count > 0 && !state->link.has_duplicate)
-        end_flows(state, flows);
-    flows_clear(flows);
+    flows_clear(ended);
 }

@@ -8,6 +8,7 @@
 
 #include "common/fd.h"
 #include "common/name.h"
+#include "common/span.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -151,33 +152,139 @@ void preserve_read_probes(struct preserve_context *context, const struct loop *l
             read_probes(context->vips[vip]);
 }
 
-static void list_connections(struct preserve_context *context, uint32_t vips, bool is_preview)
+/* --- listings and sweeps --- */
+
+/* The VIPs of one move are released one by one, and the orders for them arrive one by one. A
+ * listing waits this long for the rest of a move, and a sweep alone for further orders. */
+constexpr uint64_t GATHER_MOVE_NS = 250 * NS_PER_MS;
+constexpr uint64_t GATHER_ORDERS_NS = 10 * NS_PER_MS;
+
+/* What the VIPs need from the kernel's tables. Each mask has a bit for each VIP. */
+struct needs {
+    uint32_t due;       /* a listing is due */
+    uint32_t offering;  /* in FORMER_OFFERING */
+    uint32_t releasing; /* in FORMER_LISTING */
+    uint32_t leftovers; /* local clients are due to be ended */
+    bool is_urgent;     /* a list of preserved connections has yet to reach its holder */
+};
+
+static struct needs find_needs(const struct preserve_context *context)
 {
-    struct listing listing = {.conf = context->conf, .vips = vips, .is_nat_only = is_preview};
+    struct needs ret = {};
+
+    for (unsigned vip = 0; vip < VIPS_MAX; vip++) {
+        const struct preserve_vip *state = context->vips[vip];
+
+        if (state == nullptr)
+            continue;
+        const enum former_phase phase = state->former.phase;
+
+        ret.due |= (uint32_t)(state->list_ns <= context->now_ns) << vip;
+        ret.offering |= (uint32_t)(phase == FORMER_OFFERING) << vip;
+        ret.releasing |= (uint32_t)(phase == FORMER_LISTING) << vip;
+        ret.leftovers |= (uint32_t)leftovers_has_local(state) << vip;
+        ret.is_urgent |=
+            (state->former.preserves && phase != FORMER_SERVING) || state->holder.offer_ns != 0;
+    }
+    return ret;
+}
+
+/* Returns the VIPs whose local clients can be ended now. That may take long, so it delays no list
+ * of preserved connections. */
+static uint32_t find_ending(const struct needs *needs)
+{
+    return needs->is_urgent ? 0 : needs->leftovers | (needs->due & needs->releasing);
+}
+
+/* Returns true while a move should wait for further VIPs, so that they share one listing. */
+static bool is_gathering(struct preserve_context *context, const struct needs *needs)
+{
+    const uint32_t ready = needs->due & needs->releasing;
+    const bool is_partial = ((needs->offering | needs->releasing) & ~ready) != 0;
+    const uint64_t wait_ns = is_partial ? GATHER_MOVE_NS : ready == 0 ? GATHER_ORDERS_NS : 0;
+
+    if (context->gathering_ns == 0)
+        context->gathering_ns = context->now_ns;
+    if ((ready | find_ending(needs)) == 0 || context->now_ns >= context->gathering_ns + wait_ns) {
+        context->gathering_ns = 0;
+        return false;
+    }
+    context->wake_ns = span_min(context->wake_ns, context->gathering_ns + wait_ns);
+    return true;
+}
+
+static void deliver_listing(struct preserve_vip *state, struct flows *found, int result)
+{
+    state->list_ns = CLOCK_NEVER_NS;
+    flows_sort(found);
+    if (result < 0) {
+        preserve_fail(state, result);
+        former_end(state);
+    } else if (state->former.phase == FORMER_IDLE) {
+        holder_on_listed(state, found);
+    } else {
+        former_on_listed(state, found);
+    }
+}
+
+/* Lists the connections of `vips`, and does the work of `sweep` in the same pass. */
+static void list_connections(struct preserve_context *context, uint32_t vips,
+                             struct leftovers_sweep sweep)
+{
+    const struct needs needs = find_needs(context);
+    struct listing listing = {.conf = context->conf,
+                              .vips = vips,
+                              .confirmed_vips = vips & needs.releasing,
+                              .is_nat_only = (vips & needs.offering) != 0};
     const uint64_t begin_ns = clock_read_ns(CLOCK_PROCESS_CPUTIME_ID);
-    const int result = listing_run(context->kernel, &listing);
+
+    sweep.listing = &listing;
+    const int result = sweep.ending != 0 ? leftovers_sweep(context, sweep)
+                                         : listing_run(context->kernel, &listing);
 
     context->list_cost_ns = clock_read_ns(CLOCK_PROCESS_CPUTIME_ID) - begin_ns;
     context->now_ns = clock_now_ns();
-    EACH_BIT (slot, vips) {
-        struct preserve_vip *state = context->vips[slot];
-        struct flows *found = &listing.flows[state->vip.index];
-
-        state->list_ns = CLOCK_NEVER_NS;
-        flows_sort(found);
-        leftovers_on_listed(state, found);
-        if (result < 0) {
-            preserve_fail(state, result);
-            former_end(state);
-        } else if (state->former.phase == FORMER_IDLE) {
-            holder_on_listed(state, found);
-        } else {
-            former_on_listed(state, found);
-        }
-        flows_clear(found);
-    }
+    EACH_BIT (vip, vips)
+        deliver_listing(context->vips[vip], &listing.flows[vip], result);
+    EACH_BIT (vip, listing.vips)
+        flows_clear(&listing.flows[vip]);
     context->wake_ns = context->now_ns;
 }
+
+/* Runs the listing that is due. Returns true, and leaves it to preserve_sweep(), if it can share a
+ * sweep. */
+static bool step_listings(struct preserve_context *context)
+{
+    const struct needs needs = find_needs(context);
+    const uint32_t previews = needs.due & needs.offering;
+
+    if (previews == 0 && is_gathering(context, &needs))
+        return false;
+    if (previews == 0 && find_ending(&needs) != 0)
+        return true;
+    if (needs.due != 0)
+        list_connections(context, previews != 0 ? previews : needs.due, (struct leftovers_sweep){});
+    return false;
+}
+
+void preserve_sweep(struct preserve_context *context, uint32_t vips,
+                    struct conntrack_visitor visitor)
+{
+    const struct needs needs = find_needs(context);
+
+    list_connections(context, needs.due,
+                     (struct leftovers_sweep){
+                         .ending = find_ending(&needs), .visited = vips, .visitor = visitor});
+}
+
+uint32_t preserve_moving_vips(const struct preserve_context *context)
+{
+    const struct needs needs = find_needs(context);
+
+    return needs.offering | needs.releasing | needs.leftovers;
+}
+
+/* --- steps --- */
 
 /* A transfer that is waiting for its turn still sends an occasional chunk, to avoid a timeout. */
 static void step_transfer(struct preserve_vip *state, bool has_turn)
@@ -235,11 +342,9 @@ static void report_state(struct preserve_vip *state)
         (void)preserve_is_due(state, state->context->now_ns + REPORT_AGAIN_NS);
 }
 
-void preserve_step_all(struct preserve_context *context)
+bool preserve_step_all(struct preserve_context *context)
 {
     unsigned transfers = 0;
-    uint32_t due = 0;
-    uint32_t offering = 0;
 
     context->now_ns = clock_now_ns();
     context->wake_ns = CLOCK_NEVER_NS;
@@ -253,17 +358,13 @@ void preserve_step_all(struct preserve_context *context)
         step_transfer(state, transfers < TRANSFERS_MAX);
         transfers += state->out.bytes != nullptr;
         report_state(state);
-        due |= (uint32_t)preserve_is_due(state, state->list_ns) << vip;
-        offering |= (uint32_t)(state->former.phase == FORMER_OFFERING) << vip;
+        (void)preserve_is_due(state, state->list_ns);
         /* Closing a packet socket takes many milliseconds, so avoid it during a handover. */
         if (state->holder.forwards_to == 0 && !state->former.is_parked &&
             state->former.phase == FORMER_IDLE)
             fd_close(&state->probe_fd);
     }
-    if ((due & offering) != 0)
-        list_connections(context, due & offering, true);
-    else if (due != 0)
-        list_connections(context, due, false);
+    return step_listings(context);
 }
 
 static void close_state(struct preserve_context *context, unsigned vip)
@@ -280,6 +381,7 @@ static void close_state(struct preserve_context *context, unsigned vip)
     transfer_in_end(&state->in);
     flows_clear(&state->former.flows);
     flows_clear(&state->former.opening_flows);
+    flows_clear(&state->former.aborted_local);
     flows_clear(&state->holder.tickle.flows);
     flows_clear(&state->holder.aborted.flows);
     free(state);
@@ -323,6 +425,11 @@ void preserve_reconfigure(struct preserve_context *context, const struct conf *n
 
 void preserve_end_all(struct preserve_context *context)
 {
+    const uint32_t ending = find_needs(context).leftovers;
+
+    /* The engine waits only briefly at a shutdown, and a list may have used up that time. */
+    if (ending != 0)
+        list_connections(context, 0, (struct leftovers_sweep){.ending = ending});
     for (unsigned vip = 0; vip < VIPS_MAX; vip++)
         close_state(context, vip);
 }

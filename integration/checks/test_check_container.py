@@ -9,7 +9,7 @@ import subprocess
 
 import pytest
 
-from lab import mock_docker, paths, timing
+from lab import bridges, mock_docker, paths, timing
 
 NEVER = {"interval": "60m"}  # whatever happens after the first run is due to an event
 OFTEN = {"interval": "100ms"}
@@ -20,8 +20,8 @@ def following(make_cluster):
     """Makes a cluster that follows the service `proxy`, and its engines. It is not started."""
     engines = {}
 
-    def make(nodes=1, **changes):
-        cluster = make_cluster(nodes)
+    def make(nodes=1, vip=None, **changes):
+        cluster = make_cluster(nodes, vip={"web": vip or {}})
         for name, node in cluster.nodes.items():
             engines[name] = mock_docker.Engine(node.directory / "docker.sock")
             node.write_config({**cluster.config, "check": {"proxy": {
@@ -47,7 +47,7 @@ def start_held(cluster, engine):
 
 
 @pytest.mark.main_path
-def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
+def test_the_vip_leaves_a_stopping_task_once_another_one_is_ready(following):
     cluster, first, second = following(2, **NEVER)
     task = first.task("proxy")
     start_held(cluster, first)
@@ -55,14 +55,60 @@ def test_the_vip_follows_a_task_from_the_stop_signal_on(following):
     wait_status(cluster, "n2", 0, "not here")
     cluster.wait_until(lambda: second.streams, "the events are followed")
     task.kill(signal.SIGTERM)  # and it is listed as running all along
-    cluster.wait_holder(None)
-    wait_status(cluster, "n1", 2, "role check proxy passes on no node")
+    for name in cluster.nodes:
+        wait_status(cluster, name, 2, "the container on n1 is stopping")
     successor = second.task("proxy", health="starting")
     wait_status(cluster, "n2", 2, "a container of proxy is starting")
+    assert cluster.holders() == {"n1"}
     successor.turn("healthy")
     cluster.wait_holder("n2")
     wait_status(cluster, "n1", 0, "is stopping")
     cluster.assert_no_overlap()
+
+
+@timing.sensitive()
+def test_a_stopping_task_keeps_the_vip_until_it_exits_but_never_takes_it(following):
+    cluster, first, second = following(2, **NEVER)
+    tasks = [first.task("proxy"), second.task("proxy")]
+    start_held(cluster, first)
+    cluster.settle("n1")
+    cluster.wait_until(lambda: second.streams, "the events are followed")
+    tasks[1].kill(signal.SIGTERM)
+    wait_status(cluster, "n2", 0, "is stopping")
+    tasks[0].kill(signal.SIGTERM)
+    first.task("proxy", health="starting")
+    wait_status(cluster, "n1", 2, "a container of proxy is starting")
+    assert cluster.holders() == {"n1"}
+    tasks[0].end()
+    cluster.wait_holder(None)
+    wait_status(cluster, "n1", 2, "role check proxy passes on no node")
+    assert not cluster.holders()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("network", ["bridge", "overlay"])
+def test_the_port_of_a_stopping_task_decides_whether_the_vip_is_down(following, network):
+    cluster, first, _ = following(2, **NEVER)
+    docker = bridges.Docker(cluster["n1"].host.ns, first)
+    cluster.closers.append(docker.close)
+    box = bridges.Container(docker, "proxy", 2)
+    server = bridges.Servers(box.ns)
+    server.listen("80", bridges.signed("proxy"))
+    task = first.task("proxy")
+    task.attach(network, box.v4)
+    task.publish("80")
+    start_held(cluster, first)
+    cluster.settle("n1")
+    task.kill(signal.SIGTERM)
+    for name in cluster.nodes:
+        wait_status(cluster, name, 1, "no standby: the container on n1 is stopping")
+        wait_status(cluster, name, 1, "if the container is not meant to stop, restart it")
+    server.close()
+    for name in cluster.nodes:
+        wait_status(cluster, name, 2, "the container on n1 is stopping")
+        assert cluster[name].status()["problem_codes"] == ["holder_unhealthy"]
+    task.start()
+    cluster.settle("n1")
 
 
 def reboot(cluster, name, task):
@@ -176,7 +222,7 @@ def test_the_primary_of_a_global_database_needs_no_standby(following):
 
 
 def test_each_way_out_of_service_and_back(following):
-    cluster, engine = following(**NEVER)
+    cluster, engine = following(**NEVER, vip={"fail_open": False})
     task = engine.task("proxy", StopSignal="SIGUSR1")
     start_held(cluster, engine)
     for leave, back in ((task.pause, task.unpause), (task.end, task.start),
@@ -197,9 +243,9 @@ def test_a_stop_signal_outlasts_the_event_stream_but_not_a_restart(following):
     wait_status(cluster, "n1", 2, f"container {task.name} is stopping")
     engine.overrides["/events"] = (403, b"forbidden")
     engine.emit(None)
-    cluster.quiet(1, lambda: not cluster.holders())
+    cluster.quiet(1, lambda: cluster["n1"].vip()["verdict"] == "down")
     task.start()
-    cluster.wait_holder("n1")
+    wait_status(cluster, "n1", 0, "a container of proxy is healthy")
 
 
 @pytest.mark.parametrize("has_events", [True, False])
@@ -237,6 +283,8 @@ def test_a_reload_signal_another_service_and_one_task_of_two_change_nothing(foll
     two.kill(signal.SIGTERM)
     cluster.quiet(0.5, lambda: cluster.changes() == changes)
     one.end()
+    wait_status(cluster, "n1", 2, f"container {two.name} is stopping")
+    two.end()
     cluster.wait_holder(None)
 
 
@@ -360,6 +408,8 @@ def test_the_proxy_of_the_manual_allows_what_is_needed_and_no_files(following):
     assert status("GET", f"/containers/{task.id}/archive?path=/run/secrets") == 403
     assert status("DELETE", "/nodes") == 403
     task.kill(signal.SIGTERM)
+    wait_status(cluster, "n1", 2, f"container {task.name} is stopping")
+    task.end()
     cluster.wait_holder(None)
 
 
@@ -376,6 +426,8 @@ def test_an_engine_is_followed_through_a_socket_proxy(following):
     engine.overrides.clear()
     cluster.wait_holder("n1")
     task.kill(signal.SIGTERM)
+    wait_status(cluster, "n1", 2, f"container {task.name} is stopping")
+    task.end()
     cluster.wait_holder(None)
 
 

@@ -107,6 +107,69 @@ def test_a_stopping_container_is_shown_until_it_exits(make_pool):
     wait_verdict(cluster, "unused")
 
 
+def stop_only_replica(make_pool, prepare, **keys):
+    """Gives the only container, on n2, its stop signal. Returns it, and the server of its port."""
+    cluster = make_pool(2, prepare=prepare, **keys)
+    shop = run(cluster["n2"], "shop", [], ["80"], "healthy")
+    server = bridges.Servers(shop.ns)
+    server.listen("80", bridges.signed("shop"))
+    wait_answer(cluster, A, "shop")
+    wait_ok(cluster)
+    shop.mock.kill(signal.SIGTERM)
+    return cluster, shop, server
+
+
+def is_ok(cluster):
+    return all(node.status()["status"] == "ok" for node in cluster.nodes.values())
+
+
+def be_manager(node):
+    """The node manages a swarm that has the service of run()."""
+    engine = node.docker.engine.join(node.host.name, "manager")
+    engine.list_nodes(1, n1="active", n2="active")
+    engine.deploy("dns", {}, visible={"vipgossip.address": A})
+    node.write_config({**node.settings, "check": {"docker": {"docker": str(engine.path)}}})
+
+
+@long
+@pytest.mark.parametrize("prepare", [None, be_manager])
+def test_a_stopping_container_is_ok_until_it_refuses_clients(make_pool, prepare):
+    cluster, shop, server = stop_only_replica(make_pool, prepare)
+    cluster.quiet(23, lambda: is_ok(cluster))
+    assert name(cluster.outside, A, "80") == "shop"
+    server.close()
+    for node in cluster.nodes:
+        status = wait_problem(cluster, "no_healthy_container", "dns on n2 is stopping", node)
+        assert status["status"] == "critical"
+    run(cluster["n1"], "next", ["80"], [])
+    wait_answer(cluster, A, "next")
+    wait_ok(cluster)
+
+
+@long
+@pytest.mark.parametrize("prepare", [None, be_manager])
+def test_a_stopping_container_that_has_lost_the_address_is_an_outage(make_pool, prepare):
+    cluster, _, _ = stop_only_replica(make_pool, prepare, fail_open=False)
+    cluster.wait_holder(None, A)
+    cluster.wait_until(lambda: "20 s after its stop signal" in cluster["n1"].tool("status").stdout,
+                       "the container lingers", seconds=30)
+    for node in cluster.nodes:
+        assert wait_problem(cluster, "no_healthy_container", "dns", node)["status"] == "critical"
+
+
+@long
+@pytest.mark.parametrize("prepare, seconds", [(None, 15), (be_manager, 25)])
+def test_a_removed_service_closes_its_port_without_an_alarm(make_pool, prepare, seconds):
+    cluster, shop, server = stop_only_replica(make_pool, prepare)
+    server.close()
+    for node in cluster.nodes.values() if prepare else ():
+        node.docker.engine.deploy("dns", {}, 0, {"vipgossip.address": A})
+    cluster.quiet(seconds, lambda: is_ok(cluster))
+    shop.mock.change("exited", "die", exitCode="137")
+    wait_verdict(cluster, "unused")
+    assert is_ok(cluster)
+
+
 @long
 def test_a_failed_container_is_an_outage_until_it_is_removed(make_pool):
     cluster = make_pool(2)

@@ -6,8 +6,8 @@ vg_library(core
           conflicts/conflict.c conflicts/conflict_probe.c conflicts/leftover.c conflicts/linkprobe.c
           conflicts/presence.c conflicts/stranded.c conflicts/verify.c
           holding/address.c holding/arbiter.c holding/claim.c holding/preserve.c holding/own.c
-          holding/sole.c holding/split_brain.c holding/start.c holding/stop.c holding/vip.c
-          holding/wait.c
+          holding/sole.c holding/split_brain.c holding/start.c holding/stop.c
+          holding/stopping.c holding/vip.c holding/wait.c
           quorum/candidate.c quorum/electorate.c quorum/lease.c quorum/prospect.c
           quorum/tally.c quorum/voter.c
           detection/probes.c detection/reach.c detection/suspicion.c

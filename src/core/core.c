@@ -43,6 +43,7 @@
  *   vip             operations on one VIP
  *   preserve        connections that outlive a switchover
  *   own             composes this node's record
+ *   stopping        keeps a VIP for a container that has had its stop signal
  *
  * quorum/: whether a majority lets this node hold a VIP
  *   candidate       requests votes

@@ -88,7 +88,7 @@ static void handle_check(struct core *core, const struct event *event)
     }
     const enum health_outcome outcome =
         health_result(core, check, event->check.passed, event->check.is_final);
-    health_set_global(core, check, event->check.is_global);
+    health_note_containers(core, check, event->check.is_global, event->check.stopping);
     if (outcome == HEALTH_RECOVERED)
         start_delays(core, BIT(check));
     else if (outcome == HEALTH_UNSTEADY)

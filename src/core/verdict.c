@@ -253,8 +253,11 @@ static bool is_intended(const struct subject *subject, const struct finding *fin
         return (finding->nodes[CAUSE_DRAINED] & excused) != 0 ||
                (may_be_alone && group_follows_role(subject->core, subject->vip));
     }
-    return may_be_alone &&
-           (finding->cause == CAUSE_NO_ROLE || finding->cause == CAUSE_NO_CONTAINER);
+    /* A holder that is not ready has only a container that is stopping, so no node has the role. */
+    if (finding->cause == CAUSE_NO_ROLE)
+        return may_be_alone &&
+               members_entry(subject->core, subject->holder, subject->vip)->ready != VIP_READY_NO;
+    return may_be_alone && finding->cause == CAUSE_NO_CONTAINER;
 }
 
 /* Returns the obstacle of a standby that is known to have its container or role, or else the
@@ -312,6 +315,13 @@ static uint64_t find_unanswered(const struct subject *subject)
     return results.verified != 0 || lost_ns < PROBE_AFTER_RESTART_NS ? 0 : results.unverified;
 }
 
+/* A container that serves while it starts ranks as unhealthy, but nothing is wrong with it. Nor is
+ * it an outage if the last container of a removed service refuses clients while it stops. */
+static bool is_excused(const struct subject *subject, const struct record_vip *holder)
+{
+    return holder->ready != VIP_READY_NO ? subject->facts->is_starting : subject->facts->is_removed;
+}
+
 static struct finding judge_unhealthy_holder(const struct subject *subject)
 {
     const uint64_t ready = core_view_standbys(subject->core, subject->vip).ready;
@@ -347,9 +357,8 @@ static struct finding judge_holder(const struct subject *subject)
         return found(VERDICT_DOWN, CAUSE_MOVE_FAILED, holder);
     if (is_here && subject->facts->service_failed)
         return found(VERDICT_DOWN, CAUSE_SERVICE_FAILED, holder);
-    /* A container that serves while it starts ranks as unhealthy, but nothing is wrong with it. */
     if (fails_general_check(core, subject->holder) ||
-        (entry->unhealthy != 0 && !subject->facts->is_starting))
+        (entry->unhealthy != 0 && !is_excused(subject, entry)))
         return judge_unhealthy_holder(subject);
     /* An outage ends when a try has succeeded, not each time that one begins. */
     if (recovery_is_unconfirmed(core, vip, subject->facts->unserved_since, subject->now))

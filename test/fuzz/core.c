@@ -661,6 +661,8 @@ static void next(struct world *world)
             event.type = EVENT_CHECK;
             event.check.check = (uint8_t)((op >> 1 & 3U) % world->config.check_count);
             event.check.passed = (op & 1U) != 0;
+            event.check.stopping =
+                event.check.passed ? STOPPING_NONE : (enum stopping)(event.check.check % 3);
             step(world, &event);
             break;
         }

@@ -452,7 +452,7 @@ UNITS = QUORUM_UNITS | {
             "election_is_fitter(core, vip, core->config.self, taker)", "false")]},
         "a change of shortfall waits for the next heartbeat": {"core/beat.c": [(
             "a->shortfall != b->shortfall", "false")]},
-        "a stop signal withdraws the address despite fail_open": {"core/health/tenancy.c": [(
+        "a stop signal withdraws the address despite fail_open": {"core/holding/stopping.c": [(
             "health_fails_open(core, vip) || preserves", "preserves")]},
     },
     "core_tenancy": {

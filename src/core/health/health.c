@@ -174,6 +174,15 @@ bool health_lacks_role(const struct core *core, uint8_t vip)
     return false;
 }
 
+enum stopping health_role_stopping(const struct core *core, uint8_t vip)
+{
+    enum stopping worst = STOPPING_SERVES;
+    EACH_BIT (check, health_checks(core, vip) & core->config.roles)
+        if (!passes(core, check) && core->health[check].stopping < worst)
+            worst = core->health[check].stopping;
+    return worst;
+}
+
 bool health_follows_global(const struct core *core, uint8_t vip)
 {
     const uint64_t roles = health_checks(core, vip) & core->config.roles;
@@ -286,8 +295,10 @@ enum health_outcome health_result(struct core *core, uint8_t check, bool passed,
     return is_steady || core->config.checks[check].weight == 0 ? HEALTH_NONE : HEALTH_UNSTEADY;
 }
 
-void health_set_global(struct core *core, uint8_t check, bool is_global)
+void health_note_containers(struct core *core, uint8_t check, bool is_global,
+                            enum stopping stopping)
 {
+    core->health[check].stopping = stopping;
     core->health[check].is_global = is_global;
 }
 

@@ -25,8 +25,10 @@ bool health_set_stalled(struct core *core, uint8_t check, bool is_stalled);
 /* Lets exactly these checks count as ok until they pass or fail, and restores the failures of those
  * that it omits. Returns true if this node's health may have changed [SPEC R166]. */
 bool health_set_retried(struct core *core, uint64_t checks);
-/* Notes whether the check's latest result has found a task of a global Swarm service. */
-void health_set_global(struct core *core, uint8_t check, bool is_global);
+/* Notes whether the check's latest result has found a task of a global Swarm service, and a
+ * container that is stopping. */
+void health_note_containers(struct core *core, uint8_t check, bool is_global,
+                            enum stopping stopping);
 void health_timer(struct core *core);
 struct mono health_deadline(const struct core *core);
 
@@ -49,6 +51,9 @@ bool health_node_is_ok(const struct core *core);
 bool health_vip_is_ok(const struct core *core, uint8_t vip);
 /* Does a role check (such as "is the database primary") bar this node from holding the VIP? */
 bool health_lacks_role(const struct core *core, uint8_t vip);
+/* Returns the worst state among the VIP's role checks that do not pass, or STOPPING_SERVES if all
+ * pass. STOPPING_NONE thus means that a role is lost for good. */
+enum stopping health_role_stopping(const struct core *core, uint8_t vip);
 /* Does the VIP have role checks, and has each found a task of a global Swarm service? Any other
  * role, such as a database's primary, is meant to be on one node only [SPEC R57]. */
 bool health_follows_global(const struct core *core, uint8_t vip);

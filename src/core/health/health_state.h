@@ -11,7 +11,8 @@ struct health {
     bool is_stalled;      /* holder_only: the checker is stalled */
     bool ends_with_stall; /* that stall is the only reason for the failure */
     bool is_global;       /* the last result has found a task of a global Swarm service */
-    uint8_t streak;       /* consecutive results that contradict `state` */
+    enum stopping stopping; /* what the last result says of a container that is stopping */
+    uint8_t streak;         /* consecutive results that contradict `state` */
     struct mono since;
     struct mono rechecked; /* time of the last ACTION_RECHECK */
     struct mono heard;     /* time of the last result; 0: none yet */

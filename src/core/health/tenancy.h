@@ -32,8 +32,6 @@ bool tenancy_is_refusing(const struct core *core, uint8_t vip);
 uint8_t tenancy_shortfall(const struct core *core, uint8_t vip, uint8_t node);
 /* Has the last container had its stop signal, and is it finishing its connections? */
 bool tenancy_is_stopping(const struct core *core, uint8_t vip);
-/* May the holder, this node, keep the address for such a container if no other node can take it? */
-bool tenancy_lingers(const struct core *core, uint8_t vip);
 /* Is this a pool address that the holder, this node, must release at once? */
 bool tenancy_is_lost(const struct core *core, uint8_t vip);
 /* Is this a pool address for which no live node reports a service, and which none holds? */

@@ -20,6 +20,7 @@
 #include "holding/own.h"
 #include "holding/sole.h"
 #include "holding/split_brain.h"
+#include "holding/stopping.h"
 #include "holding/vip.h"
 #include "holding/wait.h"
 #include "membership/macs.h"
@@ -123,9 +124,7 @@ static void step_holding(struct core *core, uint8_t vip)
         return;
     }
     uint8_t elected = arbiter->elected;
-    if (elected == core->config.self)
-        return;
-    if (elected == NODE_NONE && tenancy_lingers(core, vip))
+    if (elected == core->config.self || stopping_keeps_vip(core, vip))
         return;
     /* Waiting for a claim would send clients to whatever else has the port [SPEC R133]. */
     if (tenancy_is_lost(core, vip)) {

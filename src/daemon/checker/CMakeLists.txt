@@ -9,9 +9,9 @@ vg_library(checker
           checks/check_container.c checks/check_dns.c checks/check_docker.c checks/check_exec.c
           checks/check_gateway.c checks/check_http.c checks/check_interface.c checks/check_process.c
           checks/check_tcp.c checks/task.c checks/tasks.c
-          docker/docker.c docker/docker_containers.c docker/docker_networks.c docker/docker_state.c
-          docker/docker_summary.c docker/docker_swarm.c docker/docker_view.c docker/docker_watch.c
-          docker/endings.c docker/labels.c
+          docker/docker.c docker/docker_containers.c docker/docker_networks.c docker/docker_ports.c
+          docker/docker_state.c docker/docker_summary.c docker/docker_swarm.c docker/docker_view.c
+          docker/docker_watch.c docker/endings.c docker/labels.c
           base/delegate.c base/fetch.c base/handshake.c base/probes.c base/sink.c base/spawn.c
           base/subreaper.c
   LINK vg_script vg_conf vg_host vg_ipc_uv vg_launch vg_log vg_tls PkgConfig::UV PkgConfig::CARES

@@ -35,6 +35,7 @@
  * docker/: reads Docker's events, containers and swarm
  *   docker_view        keeps a table of containers up to date
  *   docker_watch       shares the events and pings of a Docker socket
+ *   docker_ports       the ports on which a container is probed
  *   docker_networks    a container's addresses and published ports
  *   docker_summary     whether the containers of a check serve
  *   docker_containers  the table of containers; no I/O

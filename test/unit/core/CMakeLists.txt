@@ -41,7 +41,7 @@ vg_units(
   health/tenancy.c
   health/tenancy_shortfall.c
   holding/sole.c holding/start_boot.c holding/start_rejoin.c holding/start_stall.c
-  holding/vip_delay.c holding/vip_pause.c holding/wait.c
+  holding/stopping.c holding/vip_delay.c holding/vip_pause.c holding/wait.c
   membership/incarnation_clones.c
   quorum/candidate_short_lease.c quorum/electorate_faults.c
   LINK cheap_hash vg_cluster)

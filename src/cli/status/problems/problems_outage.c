@@ -122,6 +122,27 @@ void problems_advise_outage(const struct view *view, const struct snapshot_vip *
         problems_remedy(view, "%s", repair.text);
 }
 
+bool problems_is_held_for_stopping(const struct view *view, const struct snapshot_vip *vip)
+{
+    const struct snapshot_check *check =
+        snapshot_find_check(view->facts, snapshot_node(view->facts, vip->holder)->failed_check);
+
+    if (check != nullptr && check->role && problems_check_applies(view->facts, check, vip))
+        return true;
+    EACH_TENANT (tenant, vip)
+        if (tenant->ready && snapshot_equals(tenant->node, vip->holder))
+            return false;
+    return vip->pool != nullptr;
+}
+
+void problems_advise_stopping(const struct view *view, const struct snapshot_vip *vip)
+{
+    problems_remedy(view,
+                    "wait until the container on %s has exited and is replaced, or start the "
+                    "service on another node; if the container is not meant to stop, restart it",
+                    vip->holder);
+}
+
 /* The standbys hear such a holder, and it hears no claim, so not even a drain moves the VIP. In
  * mode quorum its lease expires. */
 bool problems_is_holder_deaf(const struct view *view, const struct snapshot_vip *vip)

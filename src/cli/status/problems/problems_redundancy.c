@@ -158,6 +158,8 @@ static void judge_standby(const struct view *view, const struct snapshot_vip *vi
                         "add a witness, a third node with " SETTING("witness = true")
                         ", because one of two voters is no majority; %s",
                         otherwise.text);
+    else if (problems_is_held_for_stopping(view, vip))
+        problems_advise_stopping(view, vip);
     else if (drained != nullptr)
         problems_remedy(view, "after the maintenance, %s",
                         advice_undrain(view->facts, drained, vip->name).text);

@@ -74,6 +74,10 @@ void problems_remedy_weight(const struct view *view, const struct snapshot_check
 /* Sets the remedy for a VIP that no healthy node takes. If one check is the cause, its failures,
  * which have been reported before, are folded. */
 void problems_advise_outage(const struct view *view, const struct snapshot_vip *vip);
+/* Returns whether the VIP's holder lacks its role or its container. It then keeps the VIP only for
+ * a container that is stopping. */
+bool problems_is_held_for_stopping(const struct view *view, const struct snapshot_vip *vip);
+void problems_advise_stopping(const struct view *view, const struct snapshot_vip *vip);
 /* Returns whether the VIP may be stuck on a holder that sends but receives nothing. */
 bool problems_is_holder_deaf(const struct view *view, const struct snapshot_vip *vip);
 /* Extends the remedy of the problem that was added last, if this node may be such a holder. */

@@ -64,6 +64,7 @@ enum verdict_cause {
 struct verdict_facts {
     bool is_wanted;        /* pool address: a service should have it, even without a container */
     bool is_starting;      /* pool address: a container that requests it is not ready yet */
+    bool is_removed;       /* pool address: its service no longer has to run, says a manager */
     bool service_failed;   /* the VIP's `service` has failed on this node */
     bool link_failed;      /* the VIP's interface on this node is unusable */
     bool is_migrating;     /* `vipgossip migrate` is under way, so keepalived may serve the VIP */

@@ -123,6 +123,8 @@ static uint64_t retry_pause_ms(const struct probe *probe, uint64_t now_ms)
 
     if (probe->failing_ms != 0)
         return TIMEOUT_MS;
+    if (probe->target.is_stopping != 0)
+        return RETRY_MAX_MS;
     if (probe->target.is_remote != 0) /* a firewall may log each probe from another node */
         return latest->accepted == 0 ? age_ms / 16 + TIMEOUT_MS : ROUND_EVERY_MS;
     if (latest->accepted != 0)
@@ -153,7 +155,7 @@ static void begin_round(struct probe *probe)
 
     if (is_regular)
         probe->round_ms = now_ms - now_ms % ROUND_GRID_MS + ROUND_EVERY_MS;
-    if (probe->failing_ms != 0 || probe->latest.accepted == 0)
+    if (probe->failing_ms != 0 || probe->latest.accepted == 0 || probe->target.is_stopping != 0)
         probe->due = all_ports(probe);
     else if (probe->target.is_remote != 0)
         probe->due = probe->latest.accepted;

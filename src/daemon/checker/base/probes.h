@@ -12,8 +12,9 @@
 struct probe_target {
     uint64_t id; /* a new one discards the earlier results */
     struct conf_address address;
-    uint16_t is_remote; /* 1: a pool address on another node; 0: a container on a local bridge */
-    uint16_t is_new;    /* 1: it has just started, so its ports are expected to open soon */
+    uint16_t is_remote;  /* 1: a pool address on another node; 0: a container on a local bridge */
+    uint8_t is_new;      /* 1: it has just started, so its ports are expected to open soon */
+    uint8_t is_stopping; /* 1: it has had its stop signal, so they are expected to close soon */
     uint16_t port_count;
     uint16_t ports[IPC_PORTS_MAX];
 };

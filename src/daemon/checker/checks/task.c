@@ -83,6 +83,8 @@ void task_report(struct task *task, enum ipc_outcome outcome, const char *detail
     struct ipc_result result = {.type = IPC_CHECKER_RESULT,
                                 .is_global = task->is_global,
                                 .lingers = task->lingers && outcome == IPC_OUTCOME_GONE,
+                                .stopping =
+                                    outcome == IPC_OUTCOME_GONE ? task->stopping : STOPPING_NONE,
                                 .outcome = apply_start_period(task, outcome),
                                 .generation = task->setup->generation};
 

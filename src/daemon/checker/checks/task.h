@@ -34,6 +34,7 @@ struct task {
     bool running;
     bool lingers;                     /* see struct ipc_result */
     bool is_global;                   /* likewise */
+    enum stopping stopping;           /* likewise */
     bool is_overdue;                  /* the timeout has expired, and the run gets one last poll */
     bool has_risen;                   /* the check has passed `rise` times in a row since startup */
     unsigned pass_count;              /* consecutive passes, counted until `has_risen` */

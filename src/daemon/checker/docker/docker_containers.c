@@ -520,8 +520,15 @@ unsigned container_due_facts(const struct container *container)
         return BIT(CONTAINER_ENTRY);
     if (container->state != CONTAINER_STOPPING)
         return container->outdated_facts & container->wanted_facts;
-    if (is_signalled(container) && container->run != 0)
-        return container->outdated_facts & BIT(CONTAINER_DETAILS);
+    if (is_signalled(container)) {
+        /* A container check needs the networks only now, for its probe. */
+        unsigned due = container->run != 0 ? BIT(CONTAINER_DETAILS) : 0;
+
+        for (unsigned fact = CONTAINER_GATEWAY; fact <= CONTAINER_NETWORKS; fact++)
+            due |= container->facts[fact] == nullptr ? container->wanted_facts & BIT(fact) : 0;
+        if (due != 0)
+            return container->outdated_facts & due;
+    }
     if (!container->has_crashed || container->facts[CONTAINER_ENTRY] == nullptr)
         return 0;
     return container->outdated_facts & container->wanted_facts & BIT(CONTAINER_IMAGE);

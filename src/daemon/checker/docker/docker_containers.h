@@ -85,12 +85,13 @@ struct container {
     uint32_t egress_vips; /* one bit per VIP from which it has connected out */
     struct probe_result probed;
     enum tenant_health grade;
-    uint8_t shortfall; /* see enum shortfall */
-    bool is_crashing;  /* its service keeps failing, and it has yet to outlast that */
-    bool is_starting;  /* its grade is expected to improve soon */
-    bool is_refused;   /* its ports could not be mapped */
-    bool was_healthy;  /* its health check has passed at some time */
-    bool has_served;   /* it has taken connections, and has not exited since */
+    enum stopping stopping; /* counts only after its stop signal */
+    uint8_t shortfall;      /* see enum shortfall */
+    bool is_crashing;       /* its service keeps failing, and it has yet to outlast that */
+    bool is_starting;       /* its grade is expected to improve soon */
+    bool is_refused;        /* its ports could not be mapped */
+    bool was_healthy;       /* its health check has passed at some time */
+    bool has_served;        /* it has taken connections, and has not exited since */
 };
 
 struct containers {

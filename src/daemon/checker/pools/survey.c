@@ -3,9 +3,9 @@
 
 #include "docker/docker.h"
 #include "docker/docker_networks.h"
+#include "docker/docker_ports.h"
 
 #include "common/bits.h"
-#include "common/name.h"
 #include "text/buffer.h"
 
 #include <netinet/in.h>
@@ -192,54 +192,10 @@ static void find_vips(struct survey *survey, struct container *container)
 
 /* --- the health --- */
 
-/* The mapped ports of a container, or without a mapping the published ones. */
-struct service_ports {
-    struct probe_target tcp;
-    bool has_untested;  /* clients have another way in */
-    bool shares_number; /* a TCP port is a UDP port too, so one server probably has both */
-};
-
-static bool has_port(const struct probe_target *target, int port)
-{
-    for (unsigned i = 0; i < target->port_count; i++)
-        if (target->ports[i] == port)
-            return true;
-    return false;
-}
-
-static struct service_ports list_ports(const struct container *container)
-{
-    const struct labels *labels = &container->labels;
-    const int family = labels->address_count == 1 ? labels->addresses[0].family : AF_INET;
-    struct ipc_port published[IPC_PORTS_MAX];
-    const bool is_mapped = labels->port_count > 0;
-    const struct ipc_port *ports = is_mapped ? labels->ports : published;
-    const unsigned count =
-        is_mapped ? labels->port_count : networks_list_ports(container, false, published);
-    struct service_ports ret = {.has_untested = !is_mapped && networks_has_mesh(container)};
-
-    if (networks_address(container, family, &ret.tcp.address) == nullptr)
-        return ret;
-    for (unsigned i = 0; i < count; i++)
-        if (ports[i].protocol == IPPROTO_TCP)
-            ret.tcp.ports[ret.tcp.port_count++] = ports[i].target;
-    for (unsigned i = 0; i < count; i++) {
-        if (ports[i].protocol != IPPROTO_TCP) {
-            ret.has_untested = true;
-            ret.shares_number |= has_port(&ret.tcp, ports[i].target);
-        }
-    }
-    return ret;
-}
-
-/* A change of health suggests that ports have opened or closed, so it starts a new probe. A
- * container that has served keeps its last result meanwhile. */
+/* A container that has served keeps its last result while a new probe is pending. */
 static void probe_ports(const struct survey *survey, struct container *container,
-                        struct probe_target *target)
+                        const struct probe_target *target)
 {
-    target->id =
-        ((uint64_t)name_id(container->id) << 32 ^ container->seen_ns) + container_state(container);
-    target->is_new = container->started_ns != 0;
     const struct probe_result result = survey->probe(survey->probes, target);
 
     if (result.outcome != PROBE_PENDING || !container->has_served)
@@ -250,7 +206,8 @@ static void probe_ports(const struct survey *survey, struct container *container
 static bool is_in_range(const struct probe_target *target, int port)
 {
     for (int first = port - 2; first <= port; first++)
-        if (has_port(target, first) && has_port(target, first + 1) && has_port(target, first + 2))
+        if (ports_contain(target, first) && ports_contain(target, first + 1) &&
+            ports_contain(target, first + 2))
             return true;
     return false;
 }
@@ -374,7 +331,7 @@ static void survey_running(struct survey *survey, struct container *container)
         ending != nullptr &&
         !survey_has_reached(survey, ending_outlasted_at(ending, container->started_ns));
     const bool is_looping = is_suspect && ending_is_loop(ending);
-    struct service_ports ports = list_ports(container);
+    const struct service_ports ports = ports_of_service(container);
 
     if (knows_networks(container))
         probe_ports(survey, container, &ports.tcp);
@@ -421,14 +378,22 @@ static void survey_container(struct survey *survey, struct container *container)
         survey_restarting(survey, container);
 }
 
-static void note_lingering(struct survey *survey, const struct container *container)
+/* A service that is removed closes its ports too, so a container counts as serving until it
+ * lingers. From then on the probe decides. */
+static void survey_stopping(struct survey *survey, struct container *container)
 {
     const uint64_t at_ns = container_lingers_at(container);
 
-    if (at_ns != UINT64_MAX && container->labels.address_count > 0 &&
-        survey_has_reached(survey, at_ns))
-        labels_add_mistake(survey->mistakes, IPC_MISTAKE_LINGERS, container->labels.service,
-                           container_name(container));
+    container->stopping = STOPPING_SERVES;
+    if (at_ns == UINT64_MAX || container->labels.address_count == 0 ||
+        !survey_has_reached(survey, at_ns))
+        return;
+    const struct service_ports ports = ports_of_service(container);
+
+    labels_add_mistake(survey->mistakes, IPC_MISTAKE_LINGERS, container->labels.service,
+                       container_name(container));
+    if (container->has_served)
+        container->stopping = ports_judge_stopping(survey->probe(survey->probes, &ports.tcp));
 }
 
 /* Finds the addresses of a service that has failed, and has no container left to request them. */
@@ -458,7 +423,7 @@ void survey_run(struct survey *survey)
         find_vips(survey, each);
         if (each->vips != 0)
             survey_container(survey, each);
-        note_lingering(survey, each);
+        survey_stopping(survey, each);
     }
     for (unsigned i = 0; i < endings->count; i++)
         survey_ending(survey, &endings->services[i]);

@@ -251,7 +251,8 @@ static void build_mapping(const struct survey *survey, unsigned vip, const struc
             if (!is_replica(each, lead) || serves == is_stopping || !(serves || each->has_served))
                 continue;
             each->has_served = true;
-            ret->report.is_stopping |= serves && !is_ready;
+            if (serves && !is_ready && each->stopping > ret->report.stopping)
+                ret->report.stopping = each->stopping;
             add_replica(survey, mapping, each, !serves);
         }
     }

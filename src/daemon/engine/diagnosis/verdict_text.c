@@ -225,13 +225,23 @@ void verdict_text(const struct verdict_subject *subject, const struct finding *f
                   char text[static VERDICT_TEXT])
 {
     const struct writer out = {subject, finding, text};
+    struct finding rest = *finding;
 
     text[0] = '\0';
-    say_cause(&out, finding->cause);
+    if (subject->is_stopping) {
+        append(text, "the container%s%s on %s is stopping",
+               subject->service[0] != '\0' ? " of service " : "", subject->service,
+               subject->conf->nodes[finding->holder].name);
+        /* That is all that its entry's flag means. */
+        rest.nodes[CAUSE_UNHEALTHY] &= ~(UINT64_C(1) << finding->holder);
+    } else {
+        say_cause(&out, finding->cause);
+        rest.nodes[finding->cause] = 0;
+    }
     for (enum verdict_cause other = CAUSE_NONE; other < CAUSE_COUNT; other++) {
-        if (other != finding->cause && finding->nodes[other] != 0) {
+        if (rest.nodes[other] != 0) {
             append(text, "; ");
-            say_cause(&out, other);
+            say_cause(&(struct writer){subject, &rest, text}, other);
         }
     }
 }

@@ -11,6 +11,7 @@ struct verdict_subject {
     const struct conf *conf;
     const struct conf_check *check; /* the check that fails on the unhealthy nodes, or nullptr */
     bool has_restarted;             /* their containers have yet to outlast a crash loop */
+    bool is_stopping;               /* the holder has only a container that is stopping */
     uint8_t self;
     uint8_t vip;
     const char *service; /* that has or last had a pool address, or "" */

@@ -35,6 +35,7 @@ static struct verdict_facts gather_facts(const struct engine *engine, uint8_t vi
     if (engine->conf.vips[vip].pool != 0) {
         ret.is_wanted = engine->pools.addresses[vip].is_wanted;
         ret.is_starting = engine->pools.addresses[vip].is_starting;
+        ret.is_removed = engine->pools.addresses[vip].is_removed;
     } else {
         ret.is_migrating = mono_before(engine->now, engine->requests.migration_ends);
     }
@@ -84,6 +85,22 @@ static bool have_restarted(const struct engine *engine, uint8_t vip, uint64_t no
     return nodes != 0;
 }
 
+/* Returns true if the holder lacks its role or its container, and no node can replace it. It then
+ * keeps the VIP only for a container that is stopping [SPEC R133]. */
+static bool is_held_for_stopping(const struct engine *engine, uint8_t vip,
+                                 const struct finding *finding)
+{
+    if (finding->holder == NODE_NONE ||
+        (finding->cause != CAUSE_UNHEALTHY && finding->cause != CAUSE_NO_ROLE))
+        return false;
+    const struct record *record = engine_node(engine, finding->holder).record;
+    const struct record_vip *entry = find_record_vip(record, engine->core_config.vips[vip].id);
+    const struct conf_check *check = cause_failed_check(&engine->conf, record);
+
+    return entry != nullptr && entry->ready == VIP_READY_NO &&
+           (check != nullptr ? check->role : engine->conf.vips[vip].pool != 0);
+}
+
 static void describe(struct engine *engine, uint8_t vip, const struct finding *finding,
                      const char *service)
 {
@@ -93,6 +110,7 @@ static void describe(struct engine *engine, uint8_t vip, const struct finding *f
         .conf = &engine->conf,
         .check = check != VERDICT_NO_CHECK ? &engine->conf.checks[check] : nullptr,
         .has_restarted = have_restarted(engine, vip, finding->nodes[CAUSE_UNHEALTHY]),
+        .is_stopping = is_held_for_stopping(engine, vip, finding),
         .self = engine->core_config.self,
         .vip = vip,
         .service = service,

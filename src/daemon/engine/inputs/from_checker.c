@@ -23,6 +23,7 @@ static void on_result(struct engine *engine, const struct ipc_result *result)
     struct event event = {.type = EVENT_CHECK,
                           .check = {.passed = result->outcome == IPC_OUTCOME_OK,
                                     .is_final = result->outcome == IPC_OUTCOME_GONE,
+                                    .stopping = result->stopping,
                                     .is_global = result->is_global != 0}};
 
     if (!find_check(engine, result->check, result->generation, &event.check.check))

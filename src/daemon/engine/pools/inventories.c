@@ -154,7 +154,7 @@ const struct ipc_mistake *inventories_find_mistake(const struct inventories *all
 static bool is_of_container(const struct ipc_mistake *mistake)
 {
     return mistake->kind != IPC_MISTAKE_NO_TASK && mistake->kind != IPC_MISTAKE_DEPLOY_LABELS &&
-           mistake->kind != IPC_MISTAKE_UNREACHABLE;
+           mistake->kind != IPC_MISTAKE_UNREACHABLE && mistake->kind != IPC_MISTAKE_LINGERS;
 }
 
 /* A manager misses the tasks of a service also if they run, but their labels have a mistake. */

@@ -103,7 +103,7 @@ static void add_tenants(struct inventory *own, uint32_t vip, const struct ipc_te
         ret->services[i] = reported->tenants[i].id;
         ret->health[i] = reported->tenants[i].health;
     }
-    ret->is_stopping = reported->is_stopping != 0;
+    ret->stopping = reported->stopping;
     if (reported->count > 0) {
         ret->is_ready = reported->tenants[0].is_ready != 0;
         ret->is_stale = reported->is_stale != 0;

@@ -17,12 +17,15 @@ struct last_tenant {
     struct ipc_tenant tenant; /* its id is 0 if there is none */
     uint32_t node_id;         /* ID_NONE once that node has reported the container's end */
     unsigned missed_s;        /* seconds for which it still counts as lost with its node */
+    struct mono unlisted_at;  /* when the last inventory dropped it, or 0 */
+    bool lingers;             /* it still runs, IPC_LINGER_S after its stop signal */
 };
 
 struct pool_address {
     struct last_tenant last;
     bool is_wanted;   /* from the demand, which is too costly to find for every verdict */
     bool is_starting; /* likewise */
+    bool is_removed;  /* the managers of its last service's swarm miss no task of it */
     struct ipc_tenants reported; /* the checker's last report */
     struct ipc_pool_order order;
     bool is_order_due;
@@ -87,6 +90,6 @@ void tenant_event_report(struct engine *engine, uint8_t vip, const struct ipc_te
 struct demand demand_find(const struct engine *engine, uint8_t vip);
 /* Notes the service that the inventories now show for the address. */
 void demand_note_service(struct engine *engine, uint8_t vip, const struct pool_service *service);
-/* Returns true if a container that was lost with its node is no longer missed. Call every second.
- */
+/* Returns true if the demand has changed, as when a container that was lost with its node is no
+ * longer missed. Call every second. */
 bool demand_every_second(struct engine *engine);

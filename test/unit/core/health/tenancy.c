@@ -182,7 +182,7 @@ static void keep_and_fail_closed(void *arg, uint8_t self, struct core_config *co
 static void test_a_stopping_container_keeps_the_address_for_lack_of_another(void **)
 {
     struct world *world = start((struct cluster_config){.configure = keep_and_fail_closed});
-    const struct tenants stopping = {.is_stopping = true};
+    const struct tenants stopping = {.stopping = STOPPING_SERVES};
     report(world, 1, degraded(NEW));
     expect(world, SETTLE_NS, NOBODY);
     run(world, 0, NEW);

@@ -56,10 +56,12 @@ struct ipc_result {
     uint8_t lingers;   /* not 0: `detail` names a container that lingers; see IPC_LINGER_S */
     char check[CONF_NAME_MAX + 1];
     enum ipc_outcome outcome;
+    enum stopping stopping; /* the best container that is stopping, if no other one serves */
+    uint8_t unused[3];
     uint32_t generation;         /* generation of the checker's configuration */
     char detail[IPC_DETAIL_MAX]; /* human-readable */
 };
-static_assert(sizeof(struct ipc_result) == CONF_NAME_MAX + 1 + 12 + IPC_DETAIL_MAX, "no padding");
+static_assert(sizeof(struct ipc_result) == CONF_NAME_MAX + 1 + 16 + IPC_DETAIL_MAX, "no padding");
 
 enum ipc_service_state : uint32_t {
     IPC_SERVICE_UNKNOWN, /* before the first message */

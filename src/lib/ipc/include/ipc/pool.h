@@ -58,8 +58,9 @@ struct ipc_tenants {
     uint16_t type;  /* IPC_POOL_TENANTS */
     uint16_t count; /* 0: no container requests the address */
     char vip[CONF_NAME_MAX + 1];
-    uint16_t is_stale;    /* 1: Docker cannot be read, and these are the last known tenants */
-    uint16_t is_stopping; /* 1: none is ready, but a container is finishing its connections */
+    uint16_t is_stale;      /* 1: Docker cannot be read, and these are the last known tenants */
+    enum stopping stopping; /* if none is ready: the best container that is stopping */
+    uint8_t unused;
     struct ipc_tenant tenants[TENANTS_MAX];
 };
 

@@ -32,14 +32,14 @@ static void test_a_replica_without_a_health_check_serves_once_it_accepts(void **
     host->outcomes[3] = PROBE_ACCEPTED;
     emit(host, "a", "kill");
     EXPECT(V4, "web! 80>80 172.17.0.3 (172.17.0.2)");
-    assert_false(host->of[V4].report.is_stopping);
+    assert_int_equal(host->of[V4].report.stopping, STOPPING_NONE);
     emit(host, "a", "die");
     host->outcomes[3] = PROBE_REFUSED;
     settle(host, 0);
     EXPECT(V4, "web 80>80 (172.17.0.3) closed[80]");
     assert_false(host->of[V4].report.tenants[0].is_starting);
     emit(host, "b", "kill");
-    assert_true(host->of[V4].report.is_stopping);
+    assert_int_equal(host->of[V4].report.stopping, STOPPING_SERVES);
 }
 
 /* Swarm does not say how long a task may take to stop. */
@@ -62,6 +62,29 @@ static void test_a_container_is_stopping_from_its_stop_signal_until_it_restarts(
     list(host);
     settle(host, 1000);
     EXPECT(V4, "web! 80>80 172.17.0.2");
+}
+
+static void test_the_probe_decides_whether_a_lingering_container_serves(void **state)
+{
+    static const enum probe_outcome failures[] = {PROBE_REFUSED, PROBE_SILENT, PROBE_IMPOSSIBLE};
+    struct host *host = *state;
+
+    (void)add(host, "a", WEB PORT_80);
+    list(host);
+    emit(host, "a", "kill");
+    host->outcomes[2] = PROBE_REFUSED;
+    settle(host, 19'000);
+    assert_int_equal(host->of[V4].report.stopping, STOPPING_SERVES); /* it may be a removal */
+    for (size_t i = 0; i < sizeof failures / sizeof *failures; i++) {
+        host->outcomes[2] = failures[i];
+        settle(host, 2000);
+        assert_int_equal(host->of[V4].report.stopping, STOPPING_UNSERVED);
+        host->outcomes[2] = PROBE_ACCEPTED;
+        settle(host, 3'600'000);
+        assert_int_equal(host->of[V4].report.stopping, STOPPING_SERVES);
+    }
+    emit(host, "a", "die");
+    assert_int_equal(host->of[V4].report.stopping, STOPPING_NONE);
 }
 
 static void test_a_container_that_cannot_be_tested_is_trusted_after_a_second(void **state)
@@ -329,7 +352,7 @@ static void test_a_refusing_container_keeps_the_address_but_replaces_no_stopping
     (void)start(host, "b", WEB PORT_80);
     emit(host, "b", "kill");
     EXPECT(V4, "web 80>80 172.17.0.3 (172.17.0.2)");
-    assert_true(host->of[V4].report.is_stopping);
+    assert_int_equal(host->of[V4].report.stopping, STOPPING_SERVES);
 }
 
 static void test_a_list_that_lags_behind_an_event_is_requested_again(void **state)
@@ -510,6 +533,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_a_replica_without_a_health_check_serves_once_it_accepts),
         TEST(test_a_container_is_stopping_from_its_stop_signal_until_it_restarts),
+        TEST(test_the_probe_decides_whether_a_lingering_container_serves),
         TEST(test_a_container_that_cannot_be_tested_is_trusted_after_a_second),
         TEST(test_with_fail_open_health_ranks_the_replicas_that_accept),
         TEST(test_a_crash_loop_is_a_tenant_that_is_down_and_not_starting),

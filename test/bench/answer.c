@@ -2,7 +2,8 @@
 /*
  * vg-answer NAME PORT...: a service for containers. Listens on each port, with TCP and UDP over
  * both families, and replies to every request with "NAME HOSTNAME CLIENT_ADDRESS PORT". Exits at
- * SIGTERM, or a second after it if the variable LINGER is set.
+ * SIGTERM, or a second after it if the variable LINGER is set. With ON_TERM=ignore it goes on as
+ * before, and with ON_TERM=close it serves only its open connections, as nginx does.
  */
 #include <arpa/inet.h>
 #include <poll.h>
@@ -23,6 +24,8 @@ struct server {
     nfds_t count;
 };
 
+static volatile sig_atomic_t is_closing;
+
 static void leave(int)
 {
     _exit(0);
@@ -31,6 +34,30 @@ static void leave(int)
 static void linger(int)
 {
     (void)alarm(1);
+}
+
+static void begin_closing(int)
+{
+    is_closing = 1;
+}
+
+static sighandler_t choose_handler(void)
+{
+    const char *action = getenv("ON_TERM");
+
+    if (action != nullptr) {
+        return strcmp(action, "close") == 0 ? begin_closing : SIG_IGN;
+    }
+    return getenv("LINGER") != nullptr ? linger : leave;
+}
+
+static void close_ports(struct server *server)
+{
+    for (nfds_t i = 0; i < server->listeners; i++) {
+        (void)close(server->sockets[i].fd);
+        server->sockets[i].fd = -1;
+    }
+    is_closing = 0;
 }
 
 static void add(struct server *server, int fd)
@@ -108,7 +135,7 @@ int main(int argc, char **argv)
         return 2;
     }
     (void)signal(SIGALRM, leave);
-    (void)signal(SIGTERM, getenv("LINGER") != nullptr ? linger : leave);
+    (void)signal(SIGTERM, choose_handler());
     server.name = argv[1];
     (void)gethostname(server.hostname, sizeof server.hostname - 1);
     for (int i = 2; i < argc; i++) {
@@ -119,6 +146,9 @@ int main(int argc, char **argv)
     for (;;) {
         if (poll(server.sockets, server.count, -1) > 0) {
             serve(&server);
+        }
+        if (is_closing != 0) {
+            close_ports(&server);
         }
     }
 }

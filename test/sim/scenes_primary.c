@@ -22,13 +22,15 @@ void swarm_stranded_holder(struct swarm *swarm, uint8_t holder, uint8_t vip)
     cluster_run(swarm->cluster, judge_convergence_ns(judge) + MISSED_BEATS * judge_slow_ns(judge) +
                                     draw(swarm, MS(5000)));
     const uint64_t others = cluster_holders(swarm->cluster, vip) & ~(UINT64_C(1) << holder);
-    const bool has_served =
-        others != 0 && oracle_is_fit(judge, (uint8_t)__builtin_ctzll(others), vip);
+    const uint8_t next = others != 0 ? (uint8_t)__builtin_ctzll(others) : NODE_NONE;
+    /* preempt_equal asks for a move between equals, even of a VIP that stays. */
+    const bool must_stay = next != NODE_NONE && oracle_is_fit(judge, next, vip) &&
+                           !oracle_may_preempt(judge, holder, next, vip);
     judge_moves_begin(judge);
     judge->vips[vip].moved_from = others;
     swarm_cut_off(swarm, holder, false);
     swarm_converge(swarm);
-    if (has_served) {
+    if (must_stay) {
         swarm_exercise(swarm, FEATURE_STRANDED);
         judge_expect_stayed(judge, vip, RULE_STRANDED);
     }

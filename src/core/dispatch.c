@@ -131,6 +131,12 @@ static void handle_mute(struct core *core, const struct event *event)
     start_mute_changed(core);
 }
 
+static void handle_recall(struct core *core, const struct event *event)
+{
+    spread_recall(core, event->recall.vip, event->recall.held);
+    primaries_recall(core, event->recall.vip, event->recall.was_second);
+}
+
 void dispatch_event(struct core *core, const struct event *event)
 {
     switch (event->type) {
@@ -195,8 +201,7 @@ void dispatch_event(struct core *core, const struct event *event)
         vip_note_assigned(core, event->assigned.vip, event->assigned.state);
         break;
     case EVENT_RECALL:
-        spread_recall(core, event->recall.vip, event->recall.held);
-        primaries_recall(core, event->recall.vip, event->recall.was_second);
+        handle_recall(core, event);
         break;
     case EVENT_STOP:
         stop_begin(core);

@@ -145,6 +145,7 @@ const char *text_past(enum reason reason, const char *why)
         [REASON_VERIFIED] = "the holder replied to probes of the VIP",
         [REASON_PROXIED] = "a proxy replied to probes, or ping was filtered",
         [REASON_GROUP] = "another VIP of its group was on another node",
+        [REASON_SECOND_PRIMARY] = "its role check passed beside the holder's",
         [REASON_SERVICE_STARTED] = "the service started",
         [REASON_PRESERVED_HERE] = "this node kept serving its open connections",
         [REASON_PRESERVED_ELSEWHERE] = "a former holder still served connections",

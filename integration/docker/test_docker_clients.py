@@ -68,7 +68,7 @@ def deploy(swarm, request):
             print(f"--- {host.name}", tool(host, "status"),
                   host.sh(f"docker logs -t --tail 40 {TASK} 2>&1", check=False), sep="\n")
         tool(host, "undrain")
-    manager.sh("docker service rm web; docker stack rm vipgossip", check=False)
+    manager.sh("docker stack rm vipgossip; docker service rm web", check=False)
     for host in swarm.all:
         host.sh("docker ps -qf name=web | xargs -r docker kill", check=False)
         until(lambda: len(host.sh("docker ps -aq").split()) == 1, "only the client is left")
@@ -164,6 +164,7 @@ def test_a_removal_with_a_long_grace_period_raises_no_alarm(swarm, deploy):
     holder = deploy("pool", f"--stop-grace-period {GRACE_SECONDS}s -e ON_TERM=close")
     swarm.all[0].sh("docker service rm web")
     samples = watch(swarm, [], ADDRESSES["pool"], lambda: not holder.sh("docker ps -qf name=web"))
+    assert samples[-1][0] > ALARM_SECONDS["pool"]
     assert all(status == {"ok"} for _, _, status in samples), describe(samples)
     swarm.wait_free(ADDRESSES["pool"])
     assert levels(swarm) == {"ok"}

@@ -160,6 +160,7 @@ uint32_t conntrack_count(struct netlink *netfilter)
 struct sweep {
     struct channels *kernel;
     struct conntrack_visitor visitor;
+    bool needs_open;
 };
 
 static void visit_entry(void *arg, struct nlmsghdr *answer)
@@ -170,14 +171,15 @@ static void visit_entry(void *arg, struct nlmsghdr *answer)
     const struct nfgenmsg *header = nlmsg_data(answer);
     const struct netlink_attributes all = netlink_parse(answer, sizeof(*header));
     const uint32_t status = ntohl(netlink_get_u32(all.by_type[CTA_STATUS]));
+    const uint8_t state = tcp_state_of(all.by_type[CTA_PROTOINFO]);
     struct tuple request;
     struct tuple reply;
 
     channels_note_progress(sweep->kernel);
-    if (!read_tuple(all.by_type[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
+    if ((sweep->needs_open && !is_open(state)) ||
+        !read_tuple(all.by_type[CTA_TUPLE_ORIG], header->nfgen_family, &request) ||
         !read_tuple(all.by_type[CTA_TUPLE_REPLY], header->nfgen_family, &reply))
         return;
-    const uint8_t state = tcp_state_of(all.by_type[CTA_PROTOINFO]);
     struct conntrack_entry entry = {.client = request.source,
                                     .source = reply.destination,
                                     .address = request.destination,
@@ -214,7 +216,7 @@ static void visit_entry(void *arg, struct nlmsghdr *answer)
 void conntrack_sweep(struct channels *kernel, struct conntrack_filter filter,
                      struct conntrack_visitor visitor)
 {
-    struct sweep sweep = {kernel, visitor};
+    struct sweep sweep = {kernel, visitor, filter.is_open};
 
     /* A dump walks all hash buckets even if the table is empty. */
     if (conntrack_count(&kernel->netfilter) == 0)

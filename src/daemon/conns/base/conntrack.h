@@ -41,6 +41,7 @@ struct conntrack_filter {
     uint8_t protocol;
     uint16_t port; /* of both ends; needs `protocol` */
     bool is_translated;
+    bool is_open; /* saves only the parsing, as the kernel cannot test it */
 };
 
 struct conntrack_visitor {

@@ -290,13 +290,13 @@ int listing_run(struct channels *kernel, struct listing *listing)
 
     if (listing->is_nat_only) {
         if (conntrack_count(&kernel->netfilter) <= PREVIEW_ENTRIES_MAX)
-            conntrack_sweep(kernel, (struct conntrack_filter){}, visitor);
+            conntrack_sweep(kernel, (struct conntrack_filter){.is_open = true}, visitor);
         return 0;
     }
     const int result = listing_add_sockets(&kernel->diag, listing);
     struct conntrack_filter filter = conntrack_filter_vips(listing->conf, listing->vips);
 
-    filter.is_translated = true;
+    filter.is_translated = filter.is_open = true;
     conntrack_sweep(kernel, filter, visitor);
     return result;
 }

@@ -154,9 +154,10 @@ void preserve_read_probes(struct preserve_context *context, const struct loop *l
 
 /* --- listings and sweeps --- */
 
-/* The VIPs of one move are released one by one, and the orders for them arrive one by one. A
- * listing waits this long for the rest of a move, and a sweep alone for further orders. */
-constexpr uint64_t GATHER_MOVE_NS = 250 * NS_PER_MS;
+/* The VIPs of one move proceed one by one, so a listing waits for the rest. It waits longest for an
+ * offer, which would expire during a long listing. A sweep alone waits for further orders. */
+constexpr uint64_t GATHER_OFFERS_NS = 800 * NS_PER_MS;
+constexpr uint64_t GATHER_RELEASES_NS = 250 * NS_PER_MS;
 constexpr uint64_t GATHER_ORDERS_NS = 10 * NS_PER_MS;
 
 /* What the VIPs need from the kernel's tables. Each mask has a bit for each VIP. */
@@ -196,12 +197,20 @@ static uint32_t find_ending(const struct needs *needs)
     return needs->is_urgent ? 0 : needs->leftovers | (needs->due & needs->releasing);
 }
 
+static uint64_t gathering_limit_ns(const struct needs *needs)
+{
+    if (needs->offering != 0)
+        return GATHER_OFFERS_NS;
+    if ((needs->releasing & ~needs->due) != 0)
+        return GATHER_RELEASES_NS;
+    return needs->releasing == 0 ? GATHER_ORDERS_NS : 0;
+}
+
 /* Returns true while a move should wait for further VIPs, so that they share one listing. */
 static bool is_gathering(struct preserve_context *context, const struct needs *needs)
 {
     const uint32_t ready = needs->due & needs->releasing;
-    const bool is_partial = ((needs->offering | needs->releasing) & ~ready) != 0;
-    const uint64_t wait_ns = is_partial ? GATHER_MOVE_NS : ready == 0 ? GATHER_ORDERS_NS : 0;
+    const uint64_t wait_ns = gathering_limit_ns(needs);
 
     if (context->gathering_ns == 0)
         context->gathering_ns = context->now_ns;

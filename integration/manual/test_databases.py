@@ -62,21 +62,26 @@ class Story:
         self.site.wait(lambda: all(len(one.confirmed) >= count for one, count
                                    in zip(writers, enough)), f"the clients write after {step}")
 
-    def judge(self, step, in_flight=0):
-        """Looks for lost writes, once the clients write again."""
-        self.wait_writes(step)
+    def count_lost(self, host, step, in_flight):
+        """The host has every confirmed write, but for `in_flight` new ones of each client."""
         confirmed = [set(one.confirmed) for one in self.writers]
-        stored = self.pair.stored(self.primary)
+        stored = self.pair.stored(host)
         lost = [names - stored - self.lost for names in confirmed]
         print(f"{step}: {sum(map(len, lost))} of {sum(map(len, confirmed))} writes lost; OK beside "
               f"two primaries for {self.two_primaries.longest_seconds:.1f} s at most")
         with safety.critical():
-            assert self.site.holders(VIP) == [self.primary], step
-            assert self.site.watch.dual_ms(VIP, self.cut_ns) <= 5, step
             assert self.replicated <= stored, step
             assert max(map(len, lost)) <= in_flight, step
-            assert self.two_primaries.longest_seconds <= TWO_PRIMARIES_SECONDS, step
         self.lost.update(*lost)
+
+    def judge(self, step, in_flight=0):
+        """Looks for lost writes, once the clients write again."""
+        self.wait_writes(step)
+        self.count_lost(self.primary, step, in_flight)
+        with safety.critical():
+            assert self.site.holders(VIP) == [self.primary], step
+            assert self.site.watch.dual_ms(VIP, self.cut_ns) <= 5, step
+            assert self.two_primaries.longest_seconds <= TWO_PRIMARIES_SECONDS, step
         if self.replica.init and self.pair.is_streaming(self.primary):
             self.replicated |= self.pair.stored(self.replica)
 
@@ -347,18 +352,22 @@ def test_a_scripted_redis_pair_loses_no_write_under_default_settings(make_story)
 def test_a_scripted_redis_primary_that_was_cut_off_gets_no_write_after_its_return(make_story):
     story = make_story(databases.ScriptedRedis)
     site, old = story.site, story.primary
-    # Nothing can save what a client on the old primary's own host writes during the cut.
+    # A client on the old primary's own host reaches that database until the host yields.
     (local,) = (one for one in story.writers if one.name == old.hostname)
     story.writers.remove(local)
     site.net.isolate(old.host.name)
     time.sleep(AWAY_SECONDS)
-    assert story.replica in site.holders(VIP)
-    changes = site.watch.changes(VIP)
+    story.wait_writes("the cut")
+    story.count_lost(story.replica, "the cut", IN_FLIGHT)
+    changes, healed_ns = site.watch.changes(VIP), time.monotonic_ns()
     site.net.heal()
+    site.wait(lambda: len(site.holders(VIP)) == 1, "one host has yielded")
+    safety.require(site.holders(VIP) == [story.replica], "the old primary has kept the VIP")
+    print(f"the old primary yielded after {site.watch.dual_ms(VIP, healed_ns):.0f} ms")
     story.swap()
     story.cut_ns = time.monotonic_ns()
+    story.wait_well()
     story.lost.update(local.confirmed)
     story.writers.append(local)
-    story.wait_well()
-    story.judge("the cut", IN_FLIGHT)
+    story.judge("the old primary's return")
     safety.require(site.watch.changes(VIP) == changes, "the old primary took the VIP back")

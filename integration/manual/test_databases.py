@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Pairs of databases on stock hosts lose no write through maintenance and failures. A client on the
-network and a container on each host write all the time. Run by `scripts/test --long deb`."""
+network and a container on each host write all the time. Run by the long part `databases`."""
 import contextlib
 import functools
 import shutil

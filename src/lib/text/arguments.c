@@ -214,9 +214,11 @@ static bool is_plain_name(struct slice word)
     return consists_of(word, NAME_BYTES) && !starts_with(word, "-");
 }
 
-static bool is_process_name(struct slice previous, struct slice word)
+/* Other programs have options such as -6, after which a password may follow. `kills` says that the
+ * command names killall or pkill. */
+static bool is_process_name(struct slice previous, struct slice word, bool kills)
 {
-    return is_signal(previous) && is_plain_name(word);
+    return (kills ? is_signal(previous) : equals(previous, "-0")) && is_plain_name(word);
 }
 
 /* A script's own messages often repeat the names in it, as in "pidof nginx || echo no nginx". */
@@ -224,6 +226,7 @@ static void list_script(struct slice rest, enum arguments_scope scope, FILE *out
 {
     struct slice previous = {}; /* in the same command */
     bool is_message = false;
+    bool kills = false;
 
     while (rest.length > 0) {
         const struct slice gap = {rest.text, count_in(rest, GAPS OPERATORS)};
@@ -236,9 +239,10 @@ static void list_script(struct slice rest, enum arguments_scope scope, FILE *out
         is_message = is_message && !is_first;
         if (!is_message && !is_name)
             list_argument(word, scope, out);
-        else if (!is_first && scope == ARGUMENTS_ALL && !is_process_name(previous, word))
+        else if (!is_first && scope == ARGUMENTS_ALL && !is_process_name(previous, word, kills))
             list_tokens(word, TOKEN_MIN, out);
         is_message = is_message || equals(word, "echo") || equals(word, "printf");
+        kills = (kills && !is_first) || memmem(word.text, word.length, "kill", 4) != nullptr;
         previous = word;
     }
 }
@@ -258,13 +262,15 @@ char *arguments_list_secrets(const char *const *command, enum arguments_scope sc
 
     if (out == nullptr)
         return nullptr;
+    bool kills = false;
     for (size_t i = 1; command != nullptr && command[i] != nullptr; i++) {
         const struct slice argument = {command[i], strlen(command[i])};
         const struct slice previous = {command[i - 1], strlen(command[i - 1])};
 
+        kills = kills || strstr(previous.text, "kill") != nullptr;
         if (is_script(command[i - 1], argument))
             list_script(argument, scope, out);
-        else if (!is_process_name(previous, argument))
+        else if (!is_process_name(previous, argument, kills))
             list_argument(argument, scope, out);
     }
     if (fclose(out) == 0)

@@ -63,10 +63,13 @@ static bool is_text(const struct conf_token *token)
 }
 
 /* Returns true if a token may be part of a secret value. A token directly after a string may be
- * the inside of any later string, if the first one lacks its closing quote. */
+ * the inside of any later string, if the first one lacks its closing quote. An option, or a string
+ * of several words, may belong to a command wherever it stands. */
 static bool may_be_secret(const struct parser *parser, const struct conf_token *token)
 {
-    return is_text(token) && (parser->is_after_secret || token->is_attached);
+    return is_text(token) &&
+           (parser->is_after_secret || token->is_attached || token->begin[0] == '-' ||
+            memchr(token->begin, ' ', token->length) != nullptr);
 }
 
 /* Returns the token after the scanner's position, or the end if that is invalid. */

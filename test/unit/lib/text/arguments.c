@@ -94,7 +94,8 @@ static void test_ordinary_results_stay_readable(void **)
 static void test_only_the_name_after_a_signal_is_shown(void **)
 {
     KEEPS(COMMAND("-0", "haproxy"), "haproxy: no process found");
-    KEEPS(COMMAND("-q", "-15", "apache2"), "apache2: no process found");
+    KEEPS(COMMAND("killall", "-q", "-15", "apache2"), "apache2: no process found");
+    hides(COMMAND("passwd", "-6", "sesame"), "sesame is wrong", "(hidden) is wrong");
     KEEPS(SCRIPT("killall -0 apache2"), "apache2: no process found");
     KEEPS(SCRIPT("killall -0 haproxy"), "haproxy: no process found");
     hides(COMMAND("-0", "haproxy", "-a", "sesame"), "haproxy: sesame", "haproxy: (hidden)");

@@ -194,6 +194,20 @@ static void test_no_refusal_repeats_a_secret(void **)
     }
 }
 
+static void test_a_command_in_the_wrong_place_is_not_repeated(void **)
+{
+    static const char *const texts[] = {
+        GOOD "check c { interval = 1s \"/usr/bin/mysql -popensesame\" }",
+        GOOD "check c { exec = /usr/bin/mysql user=root -popensesame }",
+        GOOD "check c {\n# exec = {/usr/bin/mysql,\n-popensesame}\n}",
+    };
+
+    for (size_t i = 0; i < COUNT(texts); i++) {
+        read_bad(texts[i], &error);
+        assert_no_part_of("opensesame");
+    }
+}
+
 static void test_variables_are_refused_with_the_right_advice(void **state)
 {
     static const char *const cases[][2] = {
@@ -247,6 +261,7 @@ int main(void)
         cmocka_unit_test(test_what_worked_as_meant_loads_with_a_note_if_it_is_doubtful),
         cmocka_unit_test(test_a_docker_engine_may_be_behind_a_proxy),
         cmocka_unit_test(test_no_refusal_repeats_a_secret),
+        cmocka_unit_test(test_a_command_in_the_wrong_place_is_not_repeated),
         cmocka_unit_test(test_variables_are_refused_with_the_right_advice),
         cmocka_unit_test(test_variables_beside_a_file_are_named_as_ignored),
     };

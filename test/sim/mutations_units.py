@@ -585,14 +585,14 @@ UNITS = QUORUM_UNITS | {
     "core_primaries": {
         "a second primary takes a vacant VIP": {"core/election/delay.c": [(
             "primaries_is_second(core, vip) && ", "false && ")]},
-        "a node that starts with the role gets 30 s": {"core/election/primaries.c": [(
-            "is_beside && !core->primaries[vip].has_lacked_role", "false")]},
+        "a node that starts with the role is a standby": {"core/election/primaries.c": [(
+            "may_be_promoted ? SWITCHOVER_NS : 0", "may_be_promoted ? SWITCHOVER_NS : NS_PER_M")]},
         "a promoted node is a second primary at once": {"core/election/primaries.c": [(
-            " && !core->primaries[vip].has_lacked_role", "")]},
+            " || state->has_lacked_role", "")]},
+        "a failing holder counts as a primary": {"core/election/primaries.c": [(
+            "is_holder_failing(core, vip) ?", "false ?")]},
         "a second primary stays one without the role": {"core/election/primaries.c": [(
             "if (role == ROLE_LACKED)", "if (false)")]},
-        "an old take outlasts the VIP": {"core/election/take.c": [(
-            "config->has_one_primary", "false")]},
     },
     "core_stranded": {
         "a holder that was cut off wins by priority": {"core/conflicts/stranded.c": [(

@@ -233,7 +233,7 @@ struct delay_finding delay_find(const struct core *core, uint8_t vip,
     const struct delay_finding none = {DELAY_NONE, VIP_READY_YES, REASON_NONE, core->now};
     const uint64_t vips = group_remaining_vips(core, vip);
     struct delay_finding ret = none;
-    if (primaries_is_second(core, vip) && !take_applies(core, vip, group))
+    if (primaries_is_second(core, vip) && !core->takes[vip].is_own)
         return (struct delay_finding){DELAY_SECOND, VIP_READY_NO, REASON_SECOND_PRIMARY,
                                       MONO_NEVER};
     /* A VIP that a reload adds to the group must not make this node release the others. */

@@ -28,11 +28,16 @@ enum role : uint8_t {
     ROLE_HELD,
 };
 
+static uint64_t role_checks(const struct core *core, uint8_t vip)
+{
+    return group_checks(core, vip) & core->config.roles;
+}
+
 /* A check that a reload has added counts as passing, but proves nothing yet. */
 static enum role own_role(const struct core *core, uint8_t vip)
 {
     enum role ret = ROLE_HELD;
-    EACH_BIT (check, group_checks(core, vip) & core->config.roles) {
+    EACH_BIT (check, role_checks(core, vip)) {
         if (core->health[check].state == CHECK_FAILED)
             return ROLE_LACKED;
         ret = core->health[check].state == CHECK_OK ? ret : ROLE_UNKNOWN;
@@ -76,22 +81,27 @@ static uint64_t nodes_with_group(const struct core *core, uint8_t vip)
  * vacant VIP [SPEC R79], but so does a preempt_delay. */
 static bool is_holder_failing(const struct core *core, uint8_t vip)
 {
-    const uint8_t holder = election_other_holder(core, vip);
+    const uint8_t holder = election_holder(core, vip);
     if (holder == NODE_NONE)
         return false;
     const enum vip_ready ready = members_entry(core, holder, vip)->ready;
     if (ready == VIP_READY_VACANT)
         return core->config.vips[vip].preempt_delay_ns == 0;
-    return ready == VIP_READY_NO && core->members[holder].record.failed_check != ID_NONE;
+    return ready == VIP_READY_NO &&
+           (holder == core->config.self || core->members[holder].record.failed_check != ID_NONE);
 }
 
-/* Is the node known to be a second primary before SWITCHOVER_NS have passed? A node that has had
- * the role ever since its start was not promoted just now, unless the holder is being demoted. */
-static bool needs_no_timer(const struct core *core, uint8_t vip, uint8_t node, bool is_beside)
+/* Returns when a node beside the holder becomes a second primary. A node that has had the role ever
+ * since its start was not promoted just now. But a check that is failing on the holder gets the
+ * time that it needs to fail. */
+static struct mono find_due(const struct core *core, uint8_t vip, uint8_t node)
 {
-    if (node != core->config.self)
-        return entry_is_second(members_entry(core, node, vip));
-    return is_beside && !core->primaries[vip].has_lacked_role && !is_holder_failing(core, vip);
+    const struct primaries *state = &core->primaries[vip];
+    const bool may_be_promoted = node != core->config.self || state->has_lacked_role;
+    uint64_t span_ns = may_be_promoted ? SWITCHOVER_NS : 0;
+    EACH_BIT (check, is_holder_failing(core, vip) ? role_checks(core, vip) : 0)
+        span_ns = span_max(span_ns, SWITCHOVER_NS + core->config.checks[check].reaction_ns);
+    return mono_add(state->since[node], span_ns);
 }
 
 static void judge_node(struct core *core, uint8_t vip, uint8_t node, enum role role)
@@ -99,14 +109,14 @@ static void judge_node(struct core *core, uint8_t vip, uint8_t node, enum role r
     struct primaries *state = &core->primaries[vip];
     const bool is_beside =
         role == ROLE_HELD && (members_receiving_holders(core, vip) & ~BIT(node)) != 0;
+    const bool says_so = node != core->config.self && role == ROLE_HELD &&
+                         entry_is_second(members_entry(core, node, vip));
     if (is_beside && (state->beside & BIT(node)) == 0)
         state->since[node] = core->now;
     state->beside = is_beside ? state->beside | BIT(node) : state->beside & ~BIT(node);
     if (role == ROLE_LACKED)
         state->seconds &= ~BIT(node);
-    else if (role == ROLE_HELD &&
-             (needs_no_timer(core, vip, node, is_beside) ||
-              (is_beside && mono_elapsed(core->now, state->since[node]) >= SWITCHOVER_NS)))
+    else if (says_so || (is_beside && mono_reached(core->now, find_due(core, vip, node))))
         state->seconds |= BIT(node);
 }
 
@@ -178,6 +188,17 @@ void primaries_recall(struct core *core, uint8_t vip, bool was_second)
     state->reported = was_second ? state->reported | self : state->reported & ~self;
 }
 
+/* Is this node a second primary for a VIP whose role the new `vip` follows too? */
+static bool inherits(const struct core *core, uint8_t vip)
+{
+    for (uint8_t other = 0; other < core->config.vip_count; other++)
+        if (core->config.vips[other].has_one_primary &&
+            (core->primaries[other].seconds & BIT(core->config.self)) != 0 &&
+            (role_checks(core, other) & ~role_checks(core, vip)) == 0)
+            return true;
+    return false;
+}
+
 void primaries_reload(struct core *core, const struct core_reload *reload)
 {
     for (uint8_t vip = 0; vip < VIPS_MAX; vip++) {
@@ -188,6 +209,9 @@ void primaries_reload(struct core *core, const struct core_reload *reload)
         state->seconds &= ~reload->nodes;
         state->reported &= ~reload->nodes;
     }
+    for (uint8_t vip = 0; vip < core->config.vip_count; vip++)
+        if ((reload->vips & BIT(vip)) != 0 && inherits(core, vip))
+            core->primaries[vip].seconds = BIT(core->config.self);
 }
 
 struct mono primaries_deadline(const struct core *core)
@@ -198,7 +222,7 @@ struct mono primaries_deadline(const struct core *core)
         if (state->seconds != state->reported)
             return core->now;
         EACH_BIT (node, state->beside & ~state->seconds)
-            ret = mono_min(ret, mono_add(state->since[node], SWITCHOVER_NS));
+            ret = mono_min(ret, find_due(core, vip, node));
     }
     return ret;
 }

@@ -77,7 +77,10 @@ static void say_unhealthy(const struct writer *out, uint64_t nodes)
 
 static const char *where_else(const struct writer *out)
 {
-    return out->finding->holder != NODE_NONE ? "other node" : "node";
+    const struct finding *finding = out->finding;
+
+    return finding->holder != NODE_NONE || finding->nodes[CAUSE_SECOND_PRIMARY] != 0 ? "other node"
+                                                                                     : "node";
 }
 
 static void say_no_role(const struct writer *out)

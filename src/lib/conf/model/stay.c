@@ -45,7 +45,12 @@ static enum conf_stay find_stay(const struct conf *conf, unsigned vip)
 {
     const struct traits traits = find_traits(conf, vip);
 
-    if (!conf->vips[vip].preempt || traits.says_preempt || traits.has_attractor || traits.is_pooled)
+    if (!conf->vips[vip].preempt || traits.says_preempt || traits.is_pooled)
+        return CONF_STAY_NO;
+    /* A node that could preempt the holder would be another primary. */
+    if (traits.has_role && (traits.has_attractor || traits.has_delay))
+        return CONF_STAY_ROLE;
+    if (traits.has_attractor)
         return CONF_STAY_NO;
     if (traits.has_delay)
         return conf->had_nopreempt ? CONF_STAY_PEER : CONF_STAY_NO;
@@ -79,7 +84,8 @@ enum conf_stay conf_vip_stay(const struct conf *conf, unsigned vip)
 /* In place of a container with nopreempt, `spread` can only be meant for the pool. */
 bool conf_vip_moves_among_equals(const struct conf *conf, unsigned vip)
 {
-    if (conf->had_nopreempt && find_stay(conf, vip) != CONF_STAY_NO)
+    if (conf_vip_has_one_primary(conf, vip) ||
+        (conf->had_nopreempt && find_stay(conf, vip) != CONF_STAY_NO))
         return false;
     return conf->spread || find_traits(conf, vip).says_equal;
 }

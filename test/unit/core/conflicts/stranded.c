@@ -103,7 +103,7 @@ static void test_a_vip_that_fails_back_remains_on_the_preferred_holder(void **)
 
 static void test_without_a_neighbour_silence_proves_nothing(void **)
 {
-    struct cluster_config config = staying(2);
+    struct cluster_config config = staying(1);
     config.has_no_neighbours = true;
     assert_after_cut(start(&config), BIT(A), A);
 }

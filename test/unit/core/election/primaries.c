@@ -12,18 +12,25 @@ enum {
 static struct cluster *cluster;
 static struct cluster_config config;
 static bool has_one_primary;
+static bool has_weighted_check;
+static bool is_grouped;
 static uint8_t fall;
 static int appearances[C + 1]; /* of second primaries, less their ends, as each node reports them */
 
 static void configure(void *, uint8_t, struct core_config *ret)
 {
-    ret->check_count = 1;
+    ret->check_count = has_weighted_check ? 2 : 1;
     ret->first_result_ns = NS_PER_M;
     ret->roles = 1;
-    ret->checks[0] = (struct core_check){.rise = 1, .fall = fall, .is_general = true, .id = 7};
+    ret->checks[0] = (struct core_check){
+        .rise = 1, .fall = fall, .is_general = true, .id = 7, .reaction_ns = NS_PER_M};
+    if (has_weighted_check) {
+        ret->checks[1] =
+            (struct core_check){.rise = 1, .fall = 1, .weight = -10, .is_general = true, .id = 8};
+    }
     for (uint8_t vip = 0; vip < ret->vip_count; vip++) {
         ret->vips[vip].has_one_primary = has_one_primary;
-        ret->vips[vip].group = 1;
+        ret->vips[vip].group = is_grouped ? 1 : ID_NONE;
     }
 }
 
@@ -44,6 +51,8 @@ static int set_up(void **)
     config.watch = watch;
     appearances[A] = appearances[B] = appearances[C] = 0;
     has_one_primary = true;
+    has_weighted_check = false;
+    is_grouped = true;
     fall = 1;
     return 0;
 }
@@ -78,6 +87,10 @@ static void start_two_primaries(unsigned seconds)
     for (uint8_t node = A; node < config.node_count; node++) {
         cluster_start(cluster, node);
         set_role(node, node == A);
+        if (has_weighted_check) {
+            deliver(node,
+                    (struct event){.type = EVENT_CHECK, .check = {.check = 1, .passed = true}});
+        }
     }
     run(20);
     set_role(B, true);
@@ -258,6 +271,17 @@ static void test_it_is_a_second_primary_as_soon_as_the_holder_passes_again(void 
     assert_int_equal(seconds_seen_by(B), BIT(B));
 }
 
+static void test_a_slow_check_gets_the_time_to_fail_but_no_more(void **)
+{
+    fall = 2;
+    start_two_primaries(0);
+    set_role(A, false);
+    run(89);
+    assert_int_equal(seconds_seen_by(A) | seconds_seen_by(B), 0);
+    run(2);
+    assert_int_equal(seconds_seen_by(A) & seconds_seen_by(B), BIT(B));
+}
+
 static void test_a_holder_with_a_preempt_delay_does_not_look_demoted(void **)
 {
     config.preempt_delay_ns = DELAY_NEVER_NS;
@@ -303,13 +327,42 @@ static void test_a_take_gives_a_second_primary_the_vip_for_good(void **)
 
 static void test_an_old_take_does_not_bring_the_vip_back(void **)
 {
-    config.stays = false; /* as with a preempt_delay */
     start_two_primaries(0);
     cluster_take(cluster, A, 1, false);
     cluster_stall(cluster, A, 5 * NS_PER_S);
     run(60);
     assert_holders(BIT(B));
     assert_int_equal(seconds_seen_by(B), BIT(A));
+}
+
+static void test_a_failed_check_with_a_weight_does_not_prevent_the_take(void **)
+{
+    has_weighted_check = true;
+    start_two_primaries(31);
+    deliver(B, (struct event){.type = EVENT_CHECK, .check = {.check = 1}});
+    stop(A);
+    assert_int_equal(cluster_take_obstacle(cluster, B, 0), REASON_NONE);
+    cluster_take(cluster, B, 1, false);
+    run(1);
+    assert_holders(BIT(B));
+}
+
+static void test_a_vip_that_a_reload_adds_does_not_go_to_a_second_primary(void **)
+{
+    config.vip_count = 2;
+    is_grouped = false;
+    start_two_primaries(31);
+    for (uint8_t count = 1; count <= 2; count++) {
+        for (uint8_t node = A; node <= B; node++) {
+            struct cluster_file file = *cluster_file(cluster, B - node);
+            file.vip_count = count;
+            cluster_write_file(cluster, B - node, &file);
+            assert_true(cluster_reload(cluster, B - node));
+            run(5);
+        }
+    }
+    assert_int_equal(cluster_holders(cluster, 1), BIT(A));
+    assert_int_equal(cluster_announcements(cluster, B), 0);
 }
 
 static void recall(uint8_t node, bool was_second)
@@ -358,11 +411,14 @@ int main(void)
         TEST(test_a_switchover_that_promotes_first_needs_no_operator),
         TEST(test_a_node_that_restarts_after_the_demotion_needs_no_operator),
         TEST(test_it_is_a_second_primary_as_soon_as_the_holder_passes_again),
+        TEST(test_a_slow_check_gets_the_time_to_fail_but_no_more),
         TEST(test_a_holder_with_a_preempt_delay_does_not_look_demoted),
         TEST(test_each_node_has_thirty_seconds_of_its_own),
         TEST(test_a_second_primary_that_was_rebuilt_can_be_promoted),
         TEST(test_a_take_gives_a_second_primary_the_vip_for_good),
         TEST(test_an_old_take_does_not_bring_the_vip_back),
+        TEST(test_a_failed_check_with_a_weight_does_not_prevent_the_take),
+        TEST(test_a_vip_that_a_reload_adds_does_not_go_to_a_second_primary),
         TEST(test_a_second_primary_remains_one_across_its_own_restart),
         TEST(test_a_later_stored_event_ends_what_an_earlier_one_began),
     };

@@ -31,6 +31,8 @@ static void test_a_script_a_hook_or_a_role_keeps_a_vip_unless_a_move_is_asked_fo
         {WITH(NOTIFY "preempt_delay = 0s", ""), CONF_STAY_PEER, CONF_STAY_NO},
         {WITH(NOTIFY, CHECK("weight = 50")), CONF_STAY_PEER, CONF_STAY_NO},
         {WITH("", CHECK("role = yes")), CONF_STAY_PEER, CONF_STAY_ROLE},
+        {WITH("preempt_delay = 5s", CHECK("role = yes")), CONF_STAY_PEER, CONF_STAY_ROLE},
+        {WITH("preempt = true", CHECK("role = yes")), CONF_STAY_PEER, CONF_STAY_NO},
         {WITH("", "check c { container = web role = yes }"), CONF_STAY_PEER, CONF_STAY_PEER},
         {WITH("", HOOK("log")), CONF_STAY_HOOK, CONF_STAY_HOOK},
         {WITH("preempt = true", HOOK("log")), CONF_STAY_HOOK, CONF_STAY_NO},
@@ -63,6 +65,8 @@ static void test_only_spread_or_preempt_equal_asks_for_moves_among_equals(void *
     assert_false(conf_vip_moves_among_equals(&conf, 1));
     read_good(WITH("", "spread = true"), &conf);
     assert_true(conf_vip_moves_among_equals(&conf, 1));
+    read_good(WITH("", "spread = true " CHECK("role = yes")), &conf);
+    assert_false(conf_vip_moves_among_equals(&conf, 1));
 }
 
 static void test_a_role_belongs_on_one_node_unless_preempt_is_true(void **)

@@ -303,7 +303,7 @@ void plan_failback(struct plan *plan)
                      "%s If the service keeps no data, you can set preempt_delay to %s.",
                      vip->name,
                      vip->failback == FAILBACK_NEVER
-                         ? "The result therefore has preempt_delay = never."
+                         ? "The result therefore sets preempt_delay = never for this VIP."
                          : "The result therefore has no preempt_delay, so this VIP with a notify "
                            "script stays on its holder until a check fails there.",
                      value_duration(plan->arena, vip->preempt_delay_ms));

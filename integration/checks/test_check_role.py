@@ -56,9 +56,12 @@ def test_losing_the_role_resets_a_client_that_only_waits(make_cluster, successor
     cluster = flagged(make_cluster, {"primary": {"role": True}})
     flags = {name: node.directory / "primary" for name, node in cluster.nodes.items()}
     flags["n1"].touch()
-    if successor == "ready":
-        flags["n2"].touch()
     cluster.start().settle("n1")
+    if successor == "ready":
+        cluster.wait_until(lambda: cluster["n2"].status()["checks"][0]["ok"] is False,
+                           "n2 is a replica")
+        flags["n2"].touch()
+        cluster.wait_until(lambda: cluster["n1"].vip()["next"] == "n2", "n2 is promoted")
     with cluster.net.hosts["n1"].ns.inside():
         server = socket.create_server(("", 5432))
     with cluster.net.hosts[network.CLIENT].ns.inside():

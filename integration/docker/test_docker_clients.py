@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """No client hangs, and the status is true, while a real swarm drains a node or replaces its only
 replica. One client is on the network, and one in a container on the holder. Each test runs for
-VIPGOSSIP_FOLLOW and for a pool. Run by `scripts/test --long pools`, which prints the figures."""
+VIPGOSSIP_FOLLOW and for a pool. Run by `scripts/test --long clients`, which prints the figures."""
 import contextlib
 import itertools
 import json

@@ -289,7 +289,8 @@ def test_the_title_and_the_icon_follow_the_status_in_a_hidden_tab(three, page):
         three.wait_until(lambda: title().startswith("✓"), "the title says that all is well")
     icons = page.run("return icons")
     lost, good = page.run("return [TABS.lost.colour, TABS.good.colour]")
-    assert lost in icons[0] and good in icons[-1]
+    # A daemon that is shutting down may warn first, because its peers no longer listen to it.
+    assert any(lost in icon for icon in icons[:-1]) and good in icons[-1]
 
 
 @timing.sensitive()

@@ -2,6 +2,7 @@
 """No container of a former holder stays connected to that host's service [SPEC C9]."""
 import contextlib
 import functools
+import pathlib
 
 import pytest
 
@@ -175,6 +176,26 @@ def test_the_udp_sockets_follow_once_a_killed_daemon_starts_again(make_moves):
     moves.cluster.start("n1")
     wait_udp(moves, direct, "n2")
     wait_udp(moves, published, "box-n2")
+
+
+@timing.sensitive()
+def test_a_standby_that_restarts_keeps_the_conntrack_entries_of_its_own_udp_flows(make_moves):
+    """A stateful firewall would otherwise drop what the VIP sends until the client sends again."""
+    moves = make_moves(preempt=False)
+    serve_udp(moves)
+    moves.move("n2")
+    wait_udp(moves, open_udp(moves, moves.ns("n1"), 53), "n2")
+
+    def entries():
+        with moves.ns("n1").inside():
+            lines = pathlib.Path("/proc/thread-self/net/nf_conntrack").read_text().splitlines()
+        return [line for line in lines if " udp " in line and " dport=53 " in line]
+
+    assert len(entries()) == 2
+    moves.cluster["n1"].stop_cleanly()
+    moves.cluster.start("n1")
+    moves.wait_holder("n2")
+    moves.cluster.quiet(2, lambda: len(entries()) == 2)
 
 
 @timing.sensitive()

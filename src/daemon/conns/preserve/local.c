@@ -39,14 +39,18 @@ void local_abort_sockets(struct preserve_vip *state, const struct flows *found)
 }
 
 /* The entry of a UDP flow never expires while its client keeps sending. Only one that is
- * masqueraded, or that DNAT leads to another host, works without the VIP. */
+ * masqueraded, that DNAT leads to another host, or that leaves from the host's own address, works
+ * without the VIP. */
 static bool is_stranded_udp(const struct preserve_vip *state, struct routing_targets *targets,
                             const struct conntrack_entry *entry)
 {
     const struct flow flow = listing_flow_of(entry);
+    const bool stays_here =
+        entry->is_translated
+            ? listing_is_served(targets, entry)
+            : !entry->is_masqueraded && !vip_link_has_client(&state->link, state->vip, &flow);
 
-    return (entry->is_translated ? listing_is_served(targets, entry) : !entry->is_masqueraded) &&
-           local_has_client(state, targets, &flow);
+    return stays_here && local_has_client(state, targets, &flow);
 }
 
 bool local_is_outdated(const struct preserve_vip *state, struct routing_targets *targets,

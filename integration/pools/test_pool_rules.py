@@ -158,6 +158,20 @@ def test_a_stopping_container_that_has_lost_the_address_is_an_outage(make_pool, 
 
 
 @long
+def test_a_manager_that_may_not_hold_the_address_does_not_hide_the_outage(make_pool):
+    def prepare(node):
+        node.settings["pool"]["lan"]["nodes"] = ["n2"]
+        node.write_config(node.settings)
+        if node.host.name == "n1":
+            be_manager(node)
+
+    cluster, _, server = stop_only_replica(make_pool, prepare)
+    server.close()
+    for node in cluster.nodes:
+        wait_verdict(cluster, "down", node)
+
+
+@long
 @pytest.mark.parametrize("prepare, seconds", [(None, 15), (be_manager, 25)])
 def test_a_removed_service_closes_its_port_without_an_alarm(make_pool, prepare, seconds):
     cluster, shop, server = stop_only_replica(make_pool, prepare)

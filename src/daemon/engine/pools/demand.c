@@ -50,11 +50,14 @@ static bool has_manager(const struct engine *engine, const struct last_tenant *l
     return last->tenant.is_of_swarm != 0 && core_view_swarm_reporter(engine->core) != NODE_NONE;
 }
 
+/* A manager that may not hold the address does not look for its services, so its silence proves
+ * nothing. */
 static bool is_removed(const struct engine *engine, uint8_t vip)
 {
     const struct last_tenant *last = &engine->pools.addresses[vip].last;
 
     return last->unlisted_at.ns != 0 && has_manager(engine, last) &&
+           (engine->conf.vips[vip].candidates >> core_view_swarm_reporter(engine->core) & 1) != 0 &&
            inventories_find_mistake(&engine->pools.inventories, IPC_MISTAKE_NO_TASK,
                                     engine->conf.vips[vip].name) == nullptr;
 }

@@ -25,7 +25,7 @@ static void configure_kind(void *, uint8_t, struct core_config *config)
     if (kind != POOLED) {
         config->check_count = 1;
         config->checks[0] =
-            (struct core_check){.id = 1, .rise = 1, .fall = 1, .vips = ON(kind == GROUPED ? 1 : 0)};
+            (struct core_check){.id = 1, .rise = 1, .fall = 1, .vips = kind == GROUPED ? 2U : 1U};
         config->roles = 1;
     }
 }

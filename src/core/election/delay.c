@@ -133,7 +133,8 @@ static bool has_weighted_check(const struct core *core, uint8_t vip)
  *
  * With `never`, as with keepalived's nopreempt, this node's own weights move nothing. A node that
  * has none cannot know the holder's weight. It replaces a failing holder that it outranks, as it
- * would if the holder had this node's checks. */
+ * would if the holder had this node's checks. But it must have been a standby when that failure
+ * began: a repaired node may have old data. */
 static bool has_lost_by_weight(const struct core *core, uint8_t vip,
                                const struct group_fitness *group)
 {
@@ -144,7 +145,8 @@ static bool has_lost_by_weight(const struct core *core, uint8_t vip,
     if (priority >= group->priority)
         return false;
     if (core->config.vips[vip].preempt_delay_ns >= DELAY_NEVER_NS)
-        return !has_weighted_check(core, vip) && fails_only_on(core, vip, holder, group);
+        return !has_weighted_check(core, vip) && core->delays[vip].met_passing_holder &&
+               fails_only_on(core, vip, holder, group);
     EACH_BIT (check, group->checks.passing) {
         const struct core_check *config = &core->config.checks[check];
         if (config->id != ID_NONE && config->id == core->members[holder].record.failed_check)
@@ -379,12 +381,22 @@ static bool are_others_drained(const struct core *core, uint8_t vip)
     return others != 0;
 }
 
+static bool has_met_passing_holder(const struct core *core, uint8_t vip, uint8_t holder)
+{
+    if (holder == NODE_NONE || core->config.vips[vip].preempt_delay_ns < DELAY_NEVER_NS)
+        return false;
+    const struct group_fitness group = group_fitness(core, vip);
+    return !group.is_pending && !group.has_failed &&
+           (core->delays[vip].met_passing_holder || !has_failed_on(core, vip, holder));
+}
+
 void delay_step(struct core *core)
 {
     for (uint8_t vip = 0; vip < core->config.vip_count; vip++) {
         struct delay *delay = &core->delays[vip];
         const uint8_t holder = election_other_holder(core, vip);
         delay->met_warm_holder |= holder != NODE_NONE && !is_cold(core, vip, holder);
+        delay->met_passing_holder = has_met_passing_holder(core, vip, holder);
         if (is_pending(core, booted_ends(core, vip)) &&
             (core->takes[vip].is_own || are_others_drained(core, vip)))
             delay->claims_at = (struct mono){};

@@ -165,6 +165,30 @@ static void test_never_leaves_the_vip_where_it_is_if_both_checks_fail(void **)
     cluster_free(cluster);
 }
 
+/* A promoted database may fail its check of the replication for good. */
+static void test_never_keeps_a_node_that_returns_from_a_holder_that_was_failing_already(void **)
+{
+    uint32_t id = 8;
+    struct cluster *cluster = start_unequal_pair(110, &id);
+    report(cluster, B, false);
+    report(cluster, A, false);
+    report(cluster, B, true);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+
+    cluster_stop(cluster, B);
+    cluster_run(cluster, MS(2000));
+    cluster_start(cluster, B);
+    cluster_run(cluster, MS(200));
+    report(cluster, B, true);
+    cluster_run(cluster, MS(5000));
+    assert_int_equal(cluster_holders(cluster, 0), BIT(A));
+
+    report(cluster, A, true);
+    report(cluster, A, false);
+    assert_int_equal(cluster_holders(cluster, 0), BIT(B));
+    cluster_free(cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -174,6 +198,8 @@ int main(void)
         cmocka_unit_test(test_only_never_holds_back_a_failover_by_weight),
         cmocka_unit_test(test_never_without_a_weight_replaces_a_failing_holder_that_it_outranks),
         cmocka_unit_test(test_never_leaves_the_vip_where_it_is_if_both_checks_fail),
+        cmocka_unit_test(
+            test_never_keeps_a_node_that_returns_from_a_holder_that_was_failing_already),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

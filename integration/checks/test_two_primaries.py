@@ -2,6 +2,8 @@
 """An old primary returns, and its role check passes beside the holder's."""
 import json
 
+import pytest
+
 from lab import chat as lab_chat
 from lab import safety, timing
 
@@ -22,6 +24,11 @@ def start_with_second_primary(make_cluster, api):
 def second_primary_events(node):
     events = map(json.loads, node.tool("events", "--json").stdout.splitlines())
     return [(event["from"], event["to"]) for event in events if event["kind"] == "second_primary"]
+
+
+def wait_role(cluster, name):
+    cluster.wait_until(lambda: (status := cluster[name].status()) and status["checks"][0]["ok"],
+                       "the role check passes")
 
 
 def wait_for_outage(cluster):
@@ -63,10 +70,45 @@ def test_a_second_primary_gets_the_vip_only_by_take_even_after_its_restart(make_
     cluster["n1"].stop_cleanly()
     cluster.start("n1")
     wait_for_outage(cluster)
-    cluster.wait_until(lambda: cluster["n1"].status()["checks"][0]["ok"], "the role check passes")
+    wait_role(cluster, "n1")
 
     done = cluster["n1"].tool("status")
     assert done.returncode == 2 and "take --vip web" in done.stdout
     safety.require(not cluster.holders())
     assert cluster["n1"].tool("take", "--vip", "web", "--wait", "10s").returncode == 0
     cluster.wait_holder("n1")
+
+
+@pytest.mark.parametrize("is_noticed", [True, False], ids=["promoted_before", "promoted_meanwhile"])
+@timing.sensitive()
+def test_a_switchover_needs_no_take_if_the_promoted_node_restarts(make_cluster, api, is_noticed):
+    cluster = make_cluster(2, webhook=lab_chat.URL)
+    chat = lab_chat.Chat(cluster, api, role=True)
+    chat.serve("n2", False)
+    cluster.start().wait_holder("n1")
+    cluster.wait_until(lambda: "failed" in cluster["n2"].tool("events", "--json").stdout,
+                       "n2 lacks the role")
+    if is_noticed:
+        chat.serve("n2", True)
+        wait_role(cluster, "n2")
+    cluster["n2"].stop_cleanly()
+    chat.serve("n2", True)
+    wait_role(cluster.start("n2"), "n2")
+    cluster.quiet(2, lambda: not second_primary_events(cluster["n2"]))
+    chat.serve("n1", False)
+    cluster.wait_holder("n2")
+
+
+@timing.sensitive()
+def test_a_holder_whose_database_and_daemon_restart_is_a_second_primary(make_cluster, api):
+    cluster = make_cluster(2, webhook=lab_chat.URL)
+    chat = lab_chat.Chat(cluster, api, role=True)
+    cluster.start("n1").wait_holder("n1")
+    chat.serve("n1", False)
+    cluster.wait_until(lambda: not cluster.holders(), "n1 has released the VIP")
+    cluster["n1"].stop_cleanly()
+    cluster.start("n2").wait_holder("n2")
+    chat.serve("n1", True)
+    cluster.start("n1")
+    cluster.wait_until(lambda: second_primary_events(cluster["n1"]), "n1 is a second primary",
+                       seconds=15)

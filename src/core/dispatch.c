@@ -134,7 +134,8 @@ static void handle_mute(struct core *core, const struct event *event)
 static void handle_recall(struct core *core, const struct event *event)
 {
     spread_recall(core, event->recall.vip, event->recall.held);
-    primaries_recall(core, event->recall.vip, event->recall.was_second);
+    primaries_recall(core, event->recall.vip, event->recall.was_second,
+                     event->recall.failed_checks);
 }
 
 void dispatch_event(struct core *core, const struct event *event)

@@ -588,9 +588,11 @@ UNITS = QUORUM_UNITS | {
         "a second primary takes a vacant VIP": {"core/election/delay.c": [(
             "primaries_is_second(core, vip) && ", "false && ")]},
         "a node that starts with the role is a standby": {"core/election/primaries.c": [(
-            "may_be_promoted ? SWITCHOVER_NS : 0", "may_be_promoted ? SWITCHOVER_NS : NS_PER_M")]},
+            "may_be_promoted ? ROLE_OVERLAP_NS : 0", "may_be_promoted ? ROLE_OVERLAP_NS : NS_PER_M")]},
         "a promoted node is a second primary at once": {"core/election/primaries.c": [(
             " || state->has_lacked_role", "")]},
+        "a restart makes a promoted node a second primary": {"core/election/primaries.c": [(
+            "(failed_checks & role_checks(core, vip)) != 0", "0 * failed_checks")]},
         "a failing holder counts as a primary": {"core/election/primaries.c": [(
             "is_holder_failing(core, vip) ?", "false ?")]},
         "a second primary stays one without the role": {"core/election/primaries.c": [(

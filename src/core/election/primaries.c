@@ -18,10 +18,6 @@
 #include "election/group.h"
 #include "membership/members.h"
 
-/* A switchover that promotes first gives two nodes the role for less than this. Redis Sentinel's
- * takes over 10 s, and must need no operator. */
-constexpr uint64_t SWITCHOVER_NS = 30 * NS_PER_S;
-
 enum role : uint8_t {
     ROLE_UNKNOWN, /* a check has no result yet, or the node is down */
     ROLE_LACKED,
@@ -92,15 +88,16 @@ static bool is_holder_failing(const struct core *core, uint8_t vip)
 }
 
 /* Returns when a node beside the holder becomes a second primary. A node that has had the role ever
- * since its start was not promoted just now. But a check that is failing on the holder gets the
- * time that it needs to fail. */
+ * since its start, and just before it, was not promoted just now. But a check that is failing on
+ * the holder gets the time that it needs to fail. */
 static struct mono find_due(const struct core *core, uint8_t vip, uint8_t node)
 {
     const struct primaries *state = &core->primaries[vip];
-    const bool may_be_promoted = node != core->config.self || state->has_lacked_role;
-    uint64_t span_ns = may_be_promoted ? SWITCHOVER_NS : 0;
+    const bool may_be_promoted =
+        node != core->config.self || state->has_lacked_role || state->was_replica;
+    uint64_t span_ns = may_be_promoted ? ROLE_OVERLAP_NS : 0;
     EACH_BIT (check, is_holder_failing(core, vip) ? role_checks(core, vip) : 0)
-        span_ns = span_max(span_ns, SWITCHOVER_NS + core->config.checks[check].reaction_ns);
+        span_ns = span_max(span_ns, ROLE_OVERLAP_NS + core->config.checks[check].reaction_ns);
     return mono_add(state->since[node], span_ns);
 }
 
@@ -177,10 +174,11 @@ uint64_t primaries_live_seconds(const struct core *core, uint8_t vip)
     return core->primaries[vip].seconds & members_live(core);
 }
 
-void primaries_recall(struct core *core, uint8_t vip, bool was_second)
+void primaries_recall(struct core *core, uint8_t vip, bool was_second, uint64_t failed_checks)
 {
     struct primaries *state = &core->primaries[vip];
     const uint64_t self = BIT(core->config.self);
+    state->was_replica = (failed_checks & role_checks(core, vip)) != 0;
     if (was_second == state->is_recalled)
         return;
     state->is_recalled = was_second;

@@ -9,8 +9,8 @@ bool primaries_is_second(const struct core *core, uint8_t vip);
 uint64_t primaries_live_seconds(const struct core *core, uint8_t vip);
 
 /* Notes what the stored events say of this node, as far as they have been read. A restart of its
- * daemon does not end its time as a second primary. */
-void primaries_recall(struct core *core, uint8_t vip, bool was_second);
+ * daemon neither ends its time as a second primary, nor makes a promoted replica one. */
+void primaries_recall(struct core *core, uint8_t vip, bool was_second, uint64_t failed_checks);
 void primaries_step(struct core *core);
 void primaries_reload(struct core *core, const struct core_reload *reload);
 struct mono primaries_deadline(const struct core *core);

@@ -248,6 +248,8 @@ static void on_request(void *arg, const struct control_request *request, struct 
     engine->links.checker.alive_fd = descriptors->checker_alive;
     engine->history.runs.conf = &engine->conf;
     engine->history.runs.self = engine->core_config.self;
+    earlier_runs_set_time(&engine->history.runs, clock_wall_ms(),
+                          mono_elapsed(clock_now(), engine->core_config.booted));
     engine->links.state = (struct state_link){.events_fd = descriptors->events,
                                               .drained_fd = descriptors->drained,
                                               .history = &engine->history,

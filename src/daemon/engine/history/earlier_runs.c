@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "common/cursor.h"
+#include "common/span.h"
+#include "conf/query.h"
 
 #define FIELD_MAX 256
 
@@ -28,6 +30,35 @@ static const char *find_field(struct cursor cursor, const char *key, char ret[st
                     memcmp(text, key, length) == 0;
     }
     return ret;
+}
+
+/* A node that has booted is returning, whatever it was before. */
+void earlier_runs_set_time(struct earlier_runs *runs, int64_t wall_ms, uint64_t since_boot_ns)
+{
+    const uint64_t span_ms = span_min(ROLE_OVERLAP_NS, since_boot_ns) / NS_PER_MS;
+
+    runs->recent = clock_utc_text(wall_ms - (int64_t)span_ms);
+}
+
+static bool is_lately(const struct earlier_runs *runs, struct cursor event)
+{
+    char time[FIELD_MAX];
+
+    return strcmp(find_field(event, "time", time), runs->recent.text) >= 0;
+}
+
+/* A holder that has just lost its role is an old primary, not a replica. */
+static void read_state(struct earlier_runs *runs, struct cursor event, int vip)
+{
+    char text[FIELD_MAX];
+
+    if (strcmp(find_field(event, "from", text), "holding") != 0 || !is_lately(runs, event))
+        return;
+    EACH_BIT (check, runs->failing_checks)
+        if ((conf_check_vips(runs->conf, &runs->conf->checks[check]) >> vip & 1) != 0) {
+            runs->failing_checks &= ~(UINT32_C(1) << check);
+            runs->failed_lately &= ~(UINT32_C(1) << check);
+        }
 }
 
 static void read_holder(struct earlier_runs *runs, struct cursor event, int vip)
@@ -77,7 +108,8 @@ static void read_daemon(struct earlier_runs *runs, struct cursor event)
 
     runs->was_running = strcmp(find_field(event, "to", text), "stopped") != 0;
     if (strcmp(text, "started") == 0)
-        runs->passed_checks = 0;
+        runs->passed_checks = runs->failing_checks = 0;
+    runs->failed_lately |= is_lately(runs, event) ? runs->failing_checks : 0;
     for (unsigned vip = 0; vip < VIPS_MAX && strcmp(text, "started") == 0; vip++)
         runs->held[vip] = runs->held[vip] == UINT32_MAX ? runs->count : runs->held[vip];
 }
@@ -85,12 +117,22 @@ static void read_daemon(struct earlier_runs *runs, struct cursor event)
 static void read_check(struct earlier_runs *runs, struct cursor event)
 {
     char text[FIELD_MAX];
+    char from[FIELD_MAX];
     const int check = conf_check_index(runs->conf, find_field(event, "check", text));
 
+    if (check < 0)
+        return;
+    const uint32_t bit = UINT32_C(1) << check;
+    const char *before = find_field(event, "from", from);
+    const char *after = find_field(event, "to", text);
+    const bool fails = strcmp(after, "failed") == 0;
+
     /* The event of the first pass may have been overwritten. */
-    if (check >= 0 && (strcmp(find_field(event, "to", text), "ok") == 0 ||
-                       strcmp(find_field(event, "from", text), "ok") == 0))
-        runs->passed_checks |= UINT32_C(1) << check;
+    if (strcmp(after, "ok") == 0 || strcmp(before, "ok") == 0)
+        runs->passed_checks |= bit;
+    runs->failing_checks = fails ? runs->failing_checks | bit : runs->failing_checks & ~bit;
+    if (strcmp(before, "failed") == 0 && is_lately(runs, event))
+        runs->failed_lately |= bit;
 }
 
 void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t length)
@@ -104,6 +146,8 @@ void earlier_runs_read(struct earlier_runs *runs, const char *event, size_t leng
     runs->unsent = conf_vips(runs->conf);
     if (strcmp(find_field(cursor, "kind", text), "holder") == 0 && has_vip)
         read_holder(runs, cursor, vip);
+    else if (strcmp(text, "state") == 0 && has_vip)
+        read_state(runs, cursor, vip);
     else if (strcmp(text, "verdict") == 0 && has_vip)
         read_verdict(runs, cursor, vip);
     else if (strcmp(text, "second_primary") == 0 && has_vip)
@@ -134,6 +178,7 @@ bool earlier_runs_next(struct earlier_runs *runs, struct event *ret)
     *ret = (struct event){.type = EVENT_RECALL,
                           .recall = {.vip = vip,
                                      .held = runs->held[vip],
-                                     .was_second = (runs->second_primary >> vip & 1) != 0}};
+                                     .was_second = (runs->second_primary >> vip & 1) != 0,
+                                     .failed_checks = runs->failed_lately}};
     return true;
 }

@@ -398,6 +398,39 @@ static void test_a_later_stored_event_ends_what_an_earlier_one_began(void **)
     assert_int_equal(appearances[B], 0);
 }
 
+/* B was promoted five seconds ago. Its stored events say that these checks failed until then. */
+static void restart_during_switchover(uint32_t failed_checks)
+{
+    start_two_primaries(5);
+    stop(B);
+    cluster_start(cluster, B);
+    deliver(B, (struct event){.type = EVENT_RECALL, .recall = {.failed_checks = failed_checks}});
+    set_role(B, true);
+    run(10);
+}
+
+static void test_a_promoted_node_may_restart_during_the_switchover(void **)
+{
+    restart_during_switchover(BIT(0));
+    set_role(A, false);
+    run(2);
+    assert_holders(BIT(B));
+    assert_int_equal(appearances[B], 0);
+}
+
+static void test_it_still_becomes_a_second_primary_after_thirty_seconds(void **)
+{
+    restart_during_switchover(BIT(0));
+    run(25);
+    assert_int_equal(seconds_seen_by(B), BIT(B));
+}
+
+static void test_only_a_failed_role_check_shows_that_it_was_a_replica(void **)
+{
+    restart_during_switchover(BIT(1));
+    assert_int_equal(seconds_seen_by(B), BIT(B));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -410,6 +443,9 @@ int main(void)
         TEST(test_nothing_that_happens_to_the_holder_moves_the_vip),
         TEST(test_a_switchover_that_promotes_first_needs_no_operator),
         TEST(test_a_node_that_restarts_after_the_demotion_needs_no_operator),
+        TEST(test_a_promoted_node_may_restart_during_the_switchover),
+        TEST(test_it_still_becomes_a_second_primary_after_thirty_seconds),
+        TEST(test_only_a_failed_role_check_shows_that_it_was_a_replica),
         TEST(test_it_is_a_second_primary_as_soon_as_the_holder_passes_again),
         TEST(test_a_slow_check_gets_the_time_to_fail_but_no_more),
         TEST(test_a_holder_with_a_preempt_delay_does_not_look_demoted),

@@ -117,6 +117,19 @@ def test_a_container_on_a_socket_of_the_host_is_reset_while_others_are_kept(make
     assert lost(kept) == []
 
 
+@timing.sensitive()
+def test_a_container_does_not_wait_for_a_list_that_the_network_drops(make_moves):
+    """The former holder gives up on that list only after three seconds."""
+    moves = make_moves(keep_connections="10m")
+    for _ in range(100):
+        moves.talk()
+    local = moves.talk(ns=moves.container)
+    moves.net.rules.append("udp length > 900 drop")
+    moves.net.apply()
+    moves.move("n2")
+    assert waiting([local], 1.5) == [RESET]
+
+
 def serve_udp(moves):
     """Each node answers with its name on UDP port 53, and its box on the published port 54."""
     for name in ("n1", "n2"):

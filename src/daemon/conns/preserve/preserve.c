@@ -179,19 +179,22 @@ static struct needs find_needs(const struct preserve_context *context)
         if (state == nullptr)
             continue;
         const enum former_phase phase = state->former.phase;
+        const bool is_stalled =
+            phase == FORMER_SENDING && transfer_out_is_stalled(&state->out, context->now_ns);
 
         ret.due |= (uint32_t)(state->list_ns <= context->now_ns) << vip;
         ret.offering |= (uint32_t)(phase == FORMER_OFFERING) << vip;
         ret.releasing |= (uint32_t)(phase == FORMER_LISTING) << vip;
         ret.leftovers |= (uint32_t)leftovers_has_local(state) << vip;
-        ret.is_urgent |=
-            (state->former.preserves && phase != FORMER_SERVING) || state->holder.offer_ns != 0;
+        ret.is_urgent |= (state->former.preserves && phase != FORMER_SERVING && !is_stalled) ||
+                         state->holder.offer_ns != 0;
     }
     return ret;
 }
 
 /* Returns the VIPs whose local clients can be ended now. That may take long, so it delays no list
- * of preserved connections. */
+ * of preserved connections. But local clients write to the old service meanwhile, so they do not
+ * wait for a list that the network drops. */
 static uint32_t find_ending(const struct needs *needs)
 {
     return needs->is_urgent ? 0 : needs->leftovers | (needs->due & needs->releasing);

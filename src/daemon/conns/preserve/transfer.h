@@ -68,6 +68,8 @@ void transfer_out_start(struct transfer_out *out, uint64_t now_ns);
 bool transfer_out_next(struct transfer_out *out, uint64_t now_ns, struct message *ret);
 /* Returns true once the whole list is acknowledged. */
 bool transfer_out_ack(struct transfer_out *out, const struct message *ack, uint64_t now_ns);
+/* Returns true if several retransmissions in a row have had no acknowledgement. */
+bool transfer_out_is_stalled(const struct transfer_out *out, uint64_t now_ns);
 void transfer_out_end(struct transfer_out *out);
 
 /* Adds a chunk. Returns true if it completes the list. The caller acknowledges `in->received`. */

@@ -163,17 +163,26 @@ def test_the_udp_sockets_of_a_container_follow_the_vip(make_moves, move, keep, z
     if zone:
         conntrack.set_zone(moves.ns("n1"), zone)
     serve_udp(moves)
-    direct, published = (open_udp(moves, moves.container, port) for port in (53, 54))
+    direct = open_udp(moves, moves.container, 53)
     wait_udp(moves, direct, "n1")
-    wait_udp(moves, published, "box-n1")
     talks = connect(moves)
     getattr(moves.cluster["n1"], move)()
     wait_udp(moves, direct, "n2")
-    wait_udp(moves, published, "box-n2")
     if not keep:
         assert_reset(moves, talks)
         moves.move("n1")
         wait_udp(moves, direct, "n1")
+
+
+@timing.sensitive()
+def test_a_udp_socket_to_a_published_port_is_answered_after_a_failback(make_moves):
+    moves = make_moves()
+    serve_udp(moves)
+    direct, published = (open_udp(moves, moves.container, port) for port in (53, 54))
+    for holder in ("n1", "n2", "n1"):
+        moves.move(holder)
+        wait_udp(moves, direct, holder)
+        wait_udp(moves, published, "box-n1")
 
 
 @pytest.mark.two_holders("a killed holder")
@@ -181,14 +190,12 @@ def test_the_udp_sockets_of_a_container_follow_the_vip(make_moves, move, keep, z
 def test_the_udp_sockets_follow_once_a_killed_daemon_starts_again(make_moves):
     moves = make_moves(preempt=False)
     serve_udp(moves)
-    direct, published = (open_udp(moves, moves.container, port) for port in (53, 54))
+    direct = open_udp(moves, moves.container, 53)
     wait_udp(moves, direct, "n1")
-    wait_udp(moves, published, "box-n1")
     moves.cluster["n1"].kill()
     moves.wait_holder("n2")
     moves.cluster.start("n1")
     wait_udp(moves, direct, "n2")
-    wait_udp(moves, published, "box-n2")
 
 
 @timing.sensitive()

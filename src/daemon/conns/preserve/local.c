@@ -38,19 +38,17 @@ void local_abort_sockets(struct preserve_vip *state, const struct flows *found)
     flows_sort(&state->former.aborted_local);
 }
 
-/* The entry of a UDP flow never expires while its client keeps sending. Only one that is
- * masqueraded, that DNAT leads to another host, or that leaves from the host's own address, works
- * without the VIP. */
+/* The entry of a UDP flow never expires while its client keeps sending. Without the VIP, it works
+ * only if it has NAT or leaves from the host's own address. An entry with DNAT must stay: the next
+ * one would bypass the published port, even after the VIP's return. */
 static bool is_stranded_udp(const struct preserve_vip *state, struct routing_targets *targets,
                             const struct conntrack_entry *entry)
 {
     const struct flow flow = listing_flow_of(entry);
-    const bool stays_here =
-        entry->is_translated
-            ? listing_is_served(targets, entry)
-            : !entry->is_masqueraded && !vip_link_has_client(&state->link, state->vip, &flow);
 
-    return stays_here && local_has_client(state, targets, &flow);
+    return !entry->is_translated && !entry->is_masqueraded &&
+           !vip_link_has_client(&state->link, state->vip, &flow) &&
+           local_has_client(state, targets, &flow);
 }
 
 bool local_is_outdated(const struct preserve_vip *state, struct routing_targets *targets,

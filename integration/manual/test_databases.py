@@ -300,10 +300,21 @@ mv {DATA} {DATA}.old
 su - postgres -c "cd {DATA}.old && touch postgresql.conf && cp /etc/postgresql/15/main/pg_*.conf ."
 su - postgres -c "{BIN}/initdb -N -E UTF8 --locale {locale} {DATA} && {fill}"
 systemctl start {story.pair.unit}
-""".replace("", ""))
+""")
     story.judge("the new database's start")
     story.wait_warning("the replica of the former database")
     story.rejoin()
+
+
+def test_a_history_file_does_not_hide_a_promotion_from_the_old_postgresql_primary(make_story):
+    """A server fetches that file if it has been the replica of a promoted one, however briefly."""
+    story = make_story(databases.Postgresql)
+    story.primary.paste(f"su - postgres -c 'touch {DATA}/pg_wal/00000002.history'; sync\n")
+    story.cut_power()
+    story.fail_over()
+    story.switch_on(story.replica)
+    story.site.wait(lambda: (story.replica.root / DATA[1:] / "standby.signal").exists(),
+                    "the script has stopped the old primary")
 
 
 def test_an_old_postgresql_primary_that_cannot_log_in_gets_no_write(make_story):

@@ -38,13 +38,16 @@ void earlier_runs_set_time(struct earlier_runs *runs, int64_t wall_ms, uint64_t 
     const uint64_t span_ms = span_min(ROLE_OVERLAP_NS, since_boot_ns) / NS_PER_MS;
 
     runs->recent = clock_utc_text(wall_ms - (int64_t)span_ms);
+    runs->started = clock_utc_text(wall_ms);
 }
 
+/* A clock that is behind, as after a boot, puts old events into the future. */
 static bool is_lately(const struct earlier_runs *runs, struct cursor event)
 {
     char time[FIELD_MAX];
 
-    return strcmp(find_field(event, "time", time), runs->recent.text) >= 0;
+    return strcmp(find_field(event, "time", time), runs->recent.text) >= 0 &&
+           strcmp(time, runs->started.text) <= 0;
 }
 
 /* A holder that has just lost its role is an old primary, not a replica. */
@@ -55,10 +58,8 @@ static void read_state(struct earlier_runs *runs, struct cursor event, int vip)
     if (strcmp(find_field(event, "from", text), "holding") != 0 || !is_lately(runs, event))
         return;
     EACH_BIT (check, runs->failing_checks)
-        if ((conf_check_vips(runs->conf, &runs->conf->checks[check]) >> vip & 1) != 0) {
-            runs->failing_checks &= ~(UINT32_C(1) << check);
-            runs->failed_lately &= ~(UINT32_C(1) << check);
-        }
+        if ((conf_check_vips(runs->conf, &runs->conf->checks[check]) >> vip & 1) != 0)
+            runs->failed_as_holder |= UINT32_C(1) << check;
 }
 
 static void read_holder(struct earlier_runs *runs, struct cursor event, int vip)
@@ -175,10 +176,11 @@ bool earlier_runs_next(struct earlier_runs *runs, struct event *ret)
     const uint8_t vip = (uint8_t)__builtin_ctzll(runs->unsent);
 
     runs->unsent &= runs->unsent - 1;
-    *ret = (struct event){.type = EVENT_RECALL,
-                          .recall = {.vip = vip,
-                                     .held = runs->held[vip],
-                                     .was_second = (runs->second_primary >> vip & 1) != 0,
-                                     .failed_checks = runs->failed_lately}};
+    *ret =
+        (struct event){.type = EVENT_RECALL,
+                       .recall = {.vip = vip,
+                                  .held = runs->held[vip],
+                                  .was_second = (runs->second_primary >> vip & 1) != 0,
+                                  .failed_checks = runs->failed_lately & ~runs->failed_as_holder}};
     return true;
 }

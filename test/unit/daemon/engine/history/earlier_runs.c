@@ -163,6 +163,8 @@ static void test_a_failure_before_a_boot_or_an_unclean_end_does_not_count(void *
 
     store(&booted, daemon_has("stopped"), 10);
     assert_false(was_replica(&booted));
+    store(&booted, check_goes("failed", "ok"), -3600); /* the clock has been set back */
+    assert_false(was_replica(&booted));
     store(&killed, daemon_has("started"), 10);
     store(&killed, daemon_has("stopped"), 5);
     assert_false(was_replica(&killed));
@@ -183,6 +185,8 @@ static void test_a_holder_that_has_just_lost_its_role_is_no_replica(void **)
         store(&runs, check_goes("ok", "failed"), releases[i].age_s);
         store(&runs, release(releases[i].vip), releases[i].age_s);
         store(&runs, daemon_has("stopped"), 10);
+        assert_int_equal(was_replica(&runs), releases[i].is_replica);
+        store(&runs, check_goes("failed", "ok"), 5);
         assert_int_equal(was_replica(&runs), releases[i].is_replica);
     }
 }

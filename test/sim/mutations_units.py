@@ -588,7 +588,8 @@ UNITS = QUORUM_UNITS | {
         "a second primary takes a vacant VIP": {"core/election/delay.c": [(
             "primaries_is_second(core, vip) && ", "false && ")]},
         "a node that starts with the role is a standby": {"core/election/primaries.c": [(
-            "may_be_promoted ? ROLE_OVERLAP_NS : 0", "may_be_promoted ? ROLE_OVERLAP_NS : NS_PER_M")]},
+            "may_be_promoted ? ROLE_OVERLAP_NS : 0",
+            "may_be_promoted ? ROLE_OVERLAP_NS : NS_PER_M")]},
         "a promoted node is a second primary at once": {"core/election/primaries.c": [(
             " || state->has_lacked_role", "")]},
         "a restart makes a promoted node a second primary": {"core/election/primaries.c": [(

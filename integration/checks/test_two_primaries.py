@@ -112,3 +112,11 @@ def test_a_holder_whose_database_and_daemon_restart_is_a_second_primary(make_clu
     cluster.start("n1")
     cluster.wait_until(lambda: second_primary_events(cluster["n1"]), "n1 is a second primary",
                        seconds=15)
+
+
+@timing.sensitive()
+def test_status_names_take_once_the_address_of_a_killed_holder_has_expired(make_cluster, api):
+    cluster, _ = start_with_second_primary(make_cluster, api)
+    cluster["n2"].kill()
+    cluster.wait_until(lambda: not cluster.holders(), "the address has expired")
+    wait_for_outage(cluster)

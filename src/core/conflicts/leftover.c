@@ -266,6 +266,13 @@ static void probe_if_due(struct core *core, uint8_t vip)
         send_probe(core, vip, node);
 }
 
+/* Does the mark end because the addresses have gone, or their node is back? A kernel that replies
+ * beyond their lifetime belongs to a holder that still runs, which the verdict needs to know. */
+static bool is_disproved(const struct core *core, uint8_t vip)
+{
+    return dead_nodes(core, core->leftovers[vip].nodes) == 0 || probes_went_unanswered(core, vip);
+}
+
 static void step_vip(struct core *core, uint8_t vip)
 {
     struct leftover *mark = &core->leftovers[vip];
@@ -275,6 +282,8 @@ static void step_vip(struct core *core, uint8_t vip)
     if (mark->nodes == 0 && nodes != 0)
         *mark =
             (struct leftover){.probes_passed = verify_probes_pass(core, vip), .next = core->now};
+    if (mark->nodes != 0 && nodes == 0 && is_disproved(core, vip))
+        mark->heard = (struct mono){};
     mark->nodes = nodes;
     update_wait(core, vip);
     if (nodes != 0 && should_probe(core, vip))

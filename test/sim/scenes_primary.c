@@ -113,8 +113,9 @@ void swarm_second_primary(struct swarm *swarm, uint8_t holder)
         swarm_converge(swarm);
         return;
     }
-    cluster_run(swarm->cluster, SWITCHOVER_NS * 9 / 8);
+    /* From some time in this run on, the holder has no successor [SPEC R140]. */
     judge->second_primaries = UINT64_C(1) << node;
+    cluster_run(swarm->cluster, SWITCHOVER_NS * 9 / 8);
     swarm_exercise(swarm, FEATURE_SECOND_PRIMARY);
     for (uint64_t left = 1 + draw(swarm, STUMBLES_MAX); left > 0 && is_intact(swarm); left--) {
         stumble(swarm, holder);

@@ -13,6 +13,7 @@ case " $* " in
 *" start "*) echo "{name} start" >> {log} ;;
 *" --no-block "* | *" show "*) ;;
 *) [ ! -e {refusal} ] || exit 1
+   [ ! -s {refusal}.once ] || {{ : >{refusal}.once; exit 1; }}
    echo "{name} stopping" >> {log}
    while [ -e {hold} ]; do sleep 0.02; done
    echo "{name} stopped" >> {log} ;;
@@ -125,13 +126,13 @@ def test_a_stop_that_systemd_refuses_does_not_count_as_done(make_cluster):
 @timing.sensitive()
 def test_a_stop_that_fails_once_is_tried_again_soon(make_cluster):
     database = Database(make_cluster)
-    database.refusal.touch()
+    once = database.refusal.with_suffix(".once")
+    once.write_text("the next stop fails, and empties this file")
+    once.chmod(0o666)
     database.hold.unlink()
     assert database.cluster["n1"].tool("drain").returncode == 0
-    database.cluster.wait_until(
-        lambda: "cannot stop the service" in database.cluster["n1"].log_text(), "the stop fails")
-    database.refusal.unlink()
     database.cluster.wait_holder("n2", seconds=10)
+    assert "cannot stop the service" in database.cluster["n1"].log_text()
     assert "n1 stopped" in database.events()
 
 

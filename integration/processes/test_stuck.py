@@ -108,7 +108,7 @@ def pulse(cluster, way, stopped_s, runs_s, times):
 
 
 @pytest.mark.parametrize("way", WAYS)
-@timing.sensitive()
+@timing.sensitive(stall_ms=90)  # a loop begins as a heartbeat is due, 0.7 T before the deadline
 def test_engine_that_stands_still_for_less_than_an_interval_keeps_the_address(slow, way):
     pulse(slow, way, 0.25, 0.05, 10)
     assert slow.holders() == {"n1"}

@@ -571,7 +571,7 @@ UNITS = QUORUM_UNITS | {
             "  has_lost_by_weight(", "  0 * has_lost_by_weight(")]},
         "a weight overrides the delay never": {"core/election/delay.c": [(
             "!has_weighted_check(core, vip) &&", "(!has_weighted_check(core, vip) || true) &&")]},
-        "with never, a repaired node replaces a failing holder": {"core/election/delay.c": [(
+        "a repaired node ignores the delay never": {"core/election/delay.c": [(
             " && core->delays[vip].met_passing_holder &&", " &&")]},
     },
     "core_verdict": {

@@ -191,7 +191,8 @@ def test_a_thousand_connections_that_are_idle_for_minutes_live_on(served):
             lambda: served["n1"].status()["vips"][0]["kept_connections"]["here"] >= MANY,
             "n1 has counted them")
         time.sleep(IDLE_SECONDS)
-        assert [answer for one in talks if (answer := one.ask()) != "n1"] == []
+        answers = {one.ask() for one in talks}
+        assert answers == {"n1"}, served.report()
 
 
 @pytest.mark.two_holders("a partition")

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """Reboots and slow updates on a real swarm, whose stack follows a global proxy. node-1 is the only
-manager. Run by `scripts/test --long docker`."""
+manager. Run by `scripts/test --long swarm`."""
 import contextlib
 import json
 import time

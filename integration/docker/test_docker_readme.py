@@ -2,7 +2,7 @@
 """The README's quick start on a swarm, pasted as written on a manager, and how INSTALL.md undoes
 it. The three hosts run a proxy and have nothing of vipgossip. They get its image from a registry,
 to which a fourth host has pushed it as the workflow does, by `docker load`, or from a clone. Run by
-`scripts/test --long docker`."""
+`scripts/test --long swarm`."""
 import contextlib
 import hashlib
 import json

@@ -7,8 +7,8 @@ import re
 from runner import tree
 
 DIRECTORY = tree.ROOT / "scripts" / "long"
-RELEASE = ("networks", "versus", "versions", "faults", "clusters", "docker", "pools", "egress",
-           "distributions", "artifacts")
+RELEASE = ("networks", "versus", "versions", "faults", "clusters", "docker", "swarm", "pools",
+           "egress", "distributions", "artifacts")
 SEARCH = "sim"
 # A release also needs the search if the core or the wire format has changed.
 SEARCHED = ("src/core", "src/lib/wire")

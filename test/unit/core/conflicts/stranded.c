@@ -81,6 +81,16 @@ static void test_it_yields_although_an_operator_had_taken_the_vip_there(void **)
     }
 }
 
+static void test_a_taker_yields_even_if_the_vip_fails_back(void **)
+{
+    struct cluster_config config = staying(2);
+    config.stays = false;
+    struct cluster *cluster = start(&config);
+    cluster_take(cluster, B, 1, false);
+    settle(cluster);
+    assert_after_cut(cluster, BIT(B), A);
+}
+
 static void script_only_on_b(void *, uint8_t self, struct core_config *ret)
 {
     ret->may_promote = self == B;
@@ -139,6 +149,7 @@ int main(void)
         cmocka_unit_test(test_a_holder_that_was_cut_off_yields_to_the_one_that_served),
         cmocka_unit_test(test_it_yields_to_the_lowest_priorities_too),
         cmocka_unit_test(test_it_yields_although_an_operator_had_taken_the_vip_there),
+        cmocka_unit_test(test_a_taker_yields_even_if_the_vip_fails_back),
         cmocka_unit_test(test_it_yields_if_only_its_peer_has_the_script),
         cmocka_unit_test(test_a_vip_that_fails_back_remains_on_the_preferred_holder),
         cmocka_unit_test(test_without_a_neighbour_silence_proves_nothing),

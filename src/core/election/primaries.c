@@ -9,7 +9,8 @@
  * to the holder changes that: a database that restarts looks like one that was demoted, and an
  * upgrade drains the node.
  *
- * Only a node's own finding keeps it from the VIP. What it finds of its peers is for the reports.
+ * Each node judges itself, and says so in its record. What it learns of its peers is for the
+ * reports.
  */
 #include "election/primaries.h"
 
@@ -87,18 +88,17 @@ static bool is_holder_failing(const struct core *core, uint8_t vip)
            (holder == core->config.self || core->members[holder].record.failed_check != ID_NONE);
 }
 
-/* Returns when a node beside the holder becomes a second primary. A node that has had the role ever
- * since its start, and just before it, was not promoted just now. But a check that is failing on
- * the holder gets the time that it needs to fail. */
-static struct mono find_due(const struct core *core, uint8_t vip, uint8_t node)
+/* Returns when this node, beside the holder, becomes a second primary. A node that has had the role
+ * ever since its start, and just before it, was not promoted just now. But a check that is failing
+ * on the holder gets the time that it needs to fail. */
+static struct mono find_due(const struct core *core, uint8_t vip)
 {
     const struct primaries *state = &core->primaries[vip];
-    const bool may_be_promoted =
-        node != core->config.self || state->has_lacked_role || state->was_replica;
+    const bool may_be_promoted = state->has_lacked_role || state->was_replica;
     uint64_t span_ns = may_be_promoted ? ROLE_OVERLAP_NS : 0;
     EACH_BIT (check, is_holder_failing(core, vip) ? role_checks(core, vip) : 0)
         span_ns = span_max(span_ns, ROLE_OVERLAP_NS + core->config.checks[check].reaction_ns);
-    return mono_add(state->since[node], span_ns);
+    return mono_add(state->since, span_ns);
 }
 
 static void judge_node(struct core *core, uint8_t vip, uint8_t node, enum role role)
@@ -106,14 +106,14 @@ static void judge_node(struct core *core, uint8_t vip, uint8_t node, enum role r
     struct primaries *state = &core->primaries[vip];
     const bool is_beside =
         role == ROLE_HELD && (members_receiving_holders(core, vip) & ~BIT(node)) != 0;
-    const bool says_so = node != core->config.self && role == ROLE_HELD &&
-                         entry_is_second(members_entry(core, node, vip));
-    if (is_beside && (state->beside & BIT(node)) == 0)
-        state->since[node] = core->now;
+    const bool is_self = node == core->config.self;
+    if (is_self && is_beside && (state->beside & BIT(node)) == 0)
+        state->since = core->now;
     state->beside = is_beside ? state->beside | BIT(node) : state->beside & ~BIT(node);
     if (role == ROLE_LACKED)
         state->seconds &= ~BIT(node);
-    else if (says_so || (is_beside && mono_reached(core->now, find_due(core, vip, node))))
+    else if (is_self ? is_beside && mono_reached(core->now, find_due(core, vip))
+                     : role == ROLE_HELD && entry_is_second(members_entry(core, node, vip)))
         state->seconds |= BIT(node);
 }
 
@@ -219,8 +219,8 @@ struct mono primaries_deadline(const struct core *core)
         const struct primaries *state = &core->primaries[vip];
         if (state->seconds != state->reported)
             return core->now;
-        EACH_BIT (node, state->beside & ~state->seconds)
-            ret = mono_min(ret, find_due(core, vip, node));
+        if ((state->beside & ~state->seconds & BIT(core->config.self)) != 0)
+            ret = mono_min(ret, find_due(core, vip));
     }
     return ret;
 }

@@ -51,6 +51,9 @@ def test_a_second_primary_is_reported_and_is_no_standby(make_cluster, api):
 
     chat.serve("n2", False)
     wait_for_outage(cluster)
+    for node in cluster.nodes.values():
+        cluster.wait_until(lambda: "passes on no other node" in node.vip()["verdict_reason"],
+                           "status does not deny the role of n1")
     chat.serve("n2", True)
     cluster.wait_holder("n2")
 

@@ -47,6 +47,27 @@ static void test_the_other_obstacles_follow_the_cause(void **)
                         "no node has a healthy container of service dns; n2 is drained");
 }
 
+static void test_the_role_of_a_second_primary_is_not_denied(void **)
+{
+    const struct finding finding = {.cause = CAUSE_SECOND_PRIMARY,
+                                    .holder = NODE_NONE,
+                                    .nodes = {[CAUSE_SECOND_PRIMARY] = 1, [CAUSE_NO_ROLE] = 6}};
+
+    assert_string_equal(describe(finding, 1),
+                        "n1 is a second primary; no other node passes all role checks");
+}
+
+static void test_the_role_of_a_node_with_another_obstacle_is_denied_only_if_known(void **)
+{
+    struct finding finding = {.cause = CAUSE_NO_ROLE,
+                              .holder = NODE_NONE,
+                              .nodes = {[CAUSE_NO_ROLE] = 2, [CAUSE_DRAINED] = 1}};
+
+    assert_string_equal(describe(finding, 1), "n2 does not pass all role checks; n1 is drained");
+    finding.nodes[CAUSE_NO_ROLE] = 3;
+    assert_string_equal(describe(finding, 1), "no node passes all role checks; n1 is drained");
+}
+
 static void test_every_cause_has_a_phrase(void **)
 {
     for (enum verdict_cause cause = CAUSE_NONE; cause < CAUSE_COUNT; cause++) {
@@ -67,6 +88,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_few_nodes_are_named_and_many_are_counted),
         cmocka_unit_test(test_the_other_obstacles_follow_the_cause),
+        cmocka_unit_test(test_the_role_of_a_second_primary_is_not_denied),
+        cmocka_unit_test(test_the_role_of_a_node_with_another_obstacle_is_denied_only_if_known),
         cmocka_unit_test(test_every_cause_has_a_phrase),
         cmocka_unit_test(test_long_names_are_cut_to_fit),
     };

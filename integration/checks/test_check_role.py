@@ -5,15 +5,19 @@ import socket
 import pytest
 
 from lab import cluster as lab_cluster
-from lab import network, safety, timing
+from lab import chat, network, safety, timing
 
 PRIMARY, REPLICA = lab_cluster.VIP, "10.77.0.101"
 VIPS = {"web": {"address": [PRIMARY]}, "read": {"address": [REPLICA]}}
+CHECK_POST_SECONDS = 5  # longer than the post about a failed check waits
 
 
 def flagged(make_cluster, checks, vips=None, **changes):
     """Each check passes on a node while the node has a file of the check's name."""
-    cluster = make_cluster(2, vip=vips or VIPS, **changes)
+    return write_flag_checks(make_cluster(2, vip=vips or VIPS, **changes), checks)
+
+
+def write_flag_checks(cluster, checks):
     for node in cluster.nodes.values():
         node.write_config({**cluster.config, "check": {
             name: {"exec": ["/usr/bin/test", "-e", str(node.directory / name)], "rise": 1,
@@ -49,6 +53,64 @@ def test_one_vip_follows_the_primary_and_one_the_replica(make_cluster):
     cluster.wait_holder("n2", REPLICA)
     wait_status(cluster, 0)
     safety.require(cluster.dual_ms() == cluster.dual_ms(REPLICA) == 0)
+
+
+def start_database(cluster):
+    """n1 is the primary, and the check `replication` passes everywhere."""
+    write_flag_checks(cluster, {"primary": {"role": True}, "replication": {}})
+    for node in cluster.nodes.values():
+        (node.directory / "replication").touch()
+    (cluster["n1"].directory / "primary").touch()
+    cluster.start().settle("n1")
+    wait_status(cluster, 0)
+    return cluster
+
+
+def wait_headline(cluster, words):
+    for name in cluster.running():
+        cluster.wait_until(lambda: cluster[name].status()["problems"][:1] == [f"web {words}"],
+                           f"{name} says that web {words}")
+
+
+@pytest.mark.parametrize("nodes", [2, 3])
+@timing.sensitive()
+def test_without_a_primary_the_missing_role_comes_before_a_failed_check(make_cluster, nodes):
+    cluster = start_database(make_cluster(nodes))
+    (cluster["n1"].directory / "primary").unlink()
+    cluster.wait_holder(None)
+    for node in cluster.nodes.values():
+        (node.directory / "replication").unlink()
+    missing = "is down: role check primary passes on no node; check replication fails on"
+    wait_headline(cluster, f"{missing} {'n1 and n2' if nodes == 2 else 'all 3 nodes'}")
+    cluster["n1"].stop_cleanly()
+    wait_headline(cluster, f"{missing} {'n2' if nodes == 2 else 'n2 and n3'}; n1 has shut down")
+
+
+@timing.sensitive()
+def test_the_webhook_posts_no_failed_check_beside_a_missing_role(make_cluster, api):
+    cluster = make_cluster(2, webhook=chat.URL)
+    room = chat.Chat(cluster, api)
+    start_database(cluster)
+    (cluster["n1"].directory / "primary").unlink()
+    cluster.wait_holder(None)
+    for node in cluster.nodes.values():
+        (node.directory / "replication").unlink()
+    assert "role check primary passes on no node" in room.wait(event="down")["text"]
+    cluster.quiet(CHECK_POST_SECONDS,
+                  lambda: {post["event"] for post in room.posts()} <= {"holding", "down"})
+
+
+@timing.sensitive()
+def test_a_failed_check_is_blamed_while_there_is_a_primary(make_cluster):
+    cluster = start_database(make_cluster(2, vip={"web": {"fail_open": False}}))
+    (cluster["n2"].directory / "replication").unlink()
+    for node in cluster.nodes.values():
+        cluster.wait_until(lambda: node.vip()["verdict_cause"] == "unhealthy", "n2 is blamed")
+    wait_status(cluster, 1)
+    (cluster["n2"].directory / "replication").touch()
+    (cluster["n1"].directory / "replication").unlink()
+    wait_headline(cluster, "is down: role check primary does not pass on n2; "
+                           "check replication fails on n1")
 
 
 @pytest.mark.parametrize("successor", ["ready", "later"])

@@ -397,6 +397,42 @@ static bool may_serve_without_holding(const struct subject *subject, uint64_t oc
     return false;
 }
 
+/* Returns true if a live candidate is known to lack the VIP's role. A peer's record names only the
+ * check that failed last. But with fail_open, a peer that has the role is ready even while it is
+ * unhealthy or drained, unless it waits for a retry [SPEC R51, R165]. */
+static bool is_without_role(const struct core *core, uint8_t vip, uint8_t node)
+{
+    const uint64_t checks = group_checks(core, vip);
+    const uint32_t failed = core->members[node].record.failed_check;
+    const bool is_self = node == core->config.self;
+
+    EACH_BIT (check, checks & core->config.roles)
+        if (is_self ? core->health[check].state == CHECK_FAILED
+                    : core->config.checks[check].id == failed)
+            return true;
+    const enum verdict_cause obstacle = obstacle_of(core, vip, node);
+    return !is_self && failed != ID_NONE &&
+           (obstacle == CAUSE_UNHEALTHY || obstacle == CAUSE_DRAINED) &&
+           health_fails_open(core, vip) && (checks & core->config.holder_only) == 0 &&
+           members_entry(core, node, vip)->ready == VIP_READY_NO;
+}
+
+/* A missing role comes before a node's other obstacles: without a primary, a check of the
+ * replication fails on a good replica too. */
+static void blame_missing_role(const struct subject *subject, struct finding *finding)
+{
+    const struct core *core = subject->core;
+    const struct core_vip *vip = &core->config.vips[subject->vip];
+
+    if (vip->is_pooled || !group_follows_role(core, subject->vip))
+        return;
+    EACH_BIT (node, vip->candidates & members_live(core) & ~finding->nodes[CAUSE_SECOND_PRIMARY])
+        if (is_without_role(core, subject->vip, node))
+            finding->nodes[CAUSE_NO_ROLE] |= BIT(node);
+    if (finding->nodes[CAUSE_NO_ROLE] != 0 && finding->cause > CAUSE_NO_ROLE)
+        finding->cause = CAUSE_NO_ROLE;
+}
+
 static struct finding judge_vacancy(const struct subject *subject)
 {
     const struct core *core = subject->core;
@@ -426,6 +462,7 @@ static struct finding judge_vacancy(const struct subject *subject)
     if (subject->facts->is_starting)
         return found(VERDICT_UNKNOWN, CAUSE_CONTAINER_STARTING, 0);
     struct finding ret = blame_candidates(subject, VERDICT_DOWN, 0);
+    blame_missing_role(subject, &ret);
     ret.may_pass = awaits_checks(subject) || core->config.vips[vip].is_pooled ||
                    (ret.nodes[CAUSE_NOT_READY] & ~BIT(core->config.self)) != 0;
     return ret;

@@ -96,11 +96,38 @@ static int read_scenario(struct rehearsal *rehearsal, char *text)
     return rehearsal->step_count > 0 ? 0 : refuse("", "the scenario is empty");
 }
 
+static uint64_t vips_with_role(const struct conf *conf)
+{
+    uint64_t ret = 0;
+    EACH_BIT (check, conf_checks(conf)) {
+        EACH_BIT (vip, conf->checks[check].role ? conf_check_vips(conf, &conf->checks[check]) : 0) {
+            ret |= conf_vip_group(conf, vip);
+        }
+    }
+    return ret;
+}
+
+/* Gives every healthy node each role, as if a replica were promoted in time, so no node is a second
+ * primary. The one simulated check covers all VIPs. If it cannot be a role check, fail_open is what
+ * keeps a VIP with a role from an unhealthy node. */
+static void simulate_roles(const struct conf *conf, struct core_config *config)
+{
+    const uint64_t vips = vips_with_role(conf);
+    config->roles = vips == conf_vips(conf) ? 1 : 0;
+    EACH_BIT (vip, vips) {
+        config->vips[vip].has_one_primary = false;
+        if (config->roles == 0) {
+            config->vips[vip].fail_open = FAIL_OPEN_NO;
+        }
+    }
+}
+
 static void configure(void *arg, uint8_t self, struct core_config *ret)
 {
     struct rehearsal *rehearsal = arg;
     convert_to_core(&rehearsal->conf, self, ret);
     ret->check_count = 0; /* cluster_condition() replaces all checks */
+    simulate_roles(&rehearsal->conf, ret);
 }
 
 static const char *name_for_cluster(void *arg, uint8_t node)
@@ -160,6 +187,9 @@ static void introduce(const struct rehearsal *rehearsal)
     for (uint8_t pool = 0; pool < conf->pool_count; pool++) {
         printf("Simulating a healthy container on every node for each address of pool %s\n",
                conf->pools[pool].name);
+    }
+    if (vips_with_role(conf) != 0) {
+        printf("Simulating role checks that pass on every healthy node\n");
     }
 }
 

@@ -213,6 +213,29 @@ def check_no_false_outage(program):
     expect_refusal(rehearse(program, witnesses, "at 5s heal", "--nodes", "2"), 'may hold "web"')
 
 
+def check_roles(program):
+    db = 'vip "db" { address = "192.168.4.4" }\n'
+    role = 'check "role" { exec = "/bin/true"  role = yes  vip = "%s" }\n'
+    plain = 'check "plain" { exec = "/bin/true" }\n'
+    for checks in (role % "db" + plain, plain + role % "db"):
+        done = rehearse(program, CONFIG + db + checks, "at 45s kill swarm-1")
+        for vip in ("db", "ingress"):
+            expect_holder(done, "swarm-2", vip)
+        expect("role checks that pass" in done.stdout, "the roles are not mentioned", done)
+        done = rehearse(program, CONFIG + db + checks, "at 5s unhealthy swarm-1 swarm-2 swarm-3")
+        expect_holder(done, "nobody", "db")
+        expect_holder(done, "swarm-1", "ingress")
+    grouped = re.sub(r'vip "\w+" {', r'\g<0> group = "both"', CONFIG + db)
+    done = rehearse(program, grouped + role % "db", "at 45s kill swarm-1")
+    for vip in ("db", "ingress"):
+        expect_holder(done, "swarm-2", vip)
+    for scenario, holder in (("kill swarm-1", "swarm-2"),
+                             ("drain swarm-1; at 50s kill swarm-2 swarm-3", "swarm-1"),
+                             ("unhealthy swarm-1 swarm-2 swarm-3", "nobody")):
+        done = rehearse(program, CONFIG + plain + role % "ingress", f"at 45s {scenario}")
+        expect_holder(done, holder, "ingress")
+
+
 def check_pause_tolerance(program):
     for fault in ("stall swarm-1 9s", "freeze swarm-1 9s",
                   "cut swarm-1 swarm-2; at 5s cut swarm-1 swarm-3; at 14s heal"):
@@ -243,6 +266,7 @@ def main():
     check_readme(program)
     check_open_clusters(program)
     check_no_false_outage(program)
+    check_roles(program)
     check_pause_tolerance(program)
     check_ignored_mode(program)
     print("usage, history and rehearsal are as they should be")

@@ -9,7 +9,7 @@ import threading
 
 import pytest
 
-from lab import bridges, network, paths, safety, timing
+from lab import bridges, moves, network, paths, safety, timing
 from lab.bridges import Connection, Container, ask, name
 from lab.mock_pools import A, A6, B, B6, LABEL, PORTS, ruleset, run, wait_answer
 
@@ -373,6 +373,29 @@ def test_a_drain_leaves_no_client_on_a_node_hanging(make_pool, keep):
     answers = {where: one.name(5) for where, one in connections.items()}
     assert set(answers.values()) <= {"web1", "refused"}, answers
     assert {name(ns, A, "80") for ns in clients.values()} == {"web2"}
+
+
+@pytest.mark.parametrize("vip, keep", [
+    (A, {"keep_connections": "1m"}), pytest.param(A6, {"keep_connections": "1m"}, marks=long),
+    pytest.param(A, {"tickle": True}, marks=long)])
+@pytest.mark.root("rewrite packets")
+@timing.sensitive()
+def test_a_drain_resets_the_waiting_clients_on_the_new_holder(make_pool, vip, keep):
+    cluster = make_pool(2, **keep)
+    n1, n2 = cluster["n1"], cluster["n2"]
+    run(n1, "web1", 2, vip)
+    cluster.wait_holder("n1", vip)
+    run(n2, "web2", 2, vip)
+    cluster.wait_until(lambda: (n1.vip(vip) or {}).get("standbys"), "n2 is ready")
+    clients = [Container(n2.docker, "other", 3).ns, n2.host.ns]
+    connections = [Connection(ns, vip, "80") for ns in clients]
+    assert {one.name() for one in connections} == {"web1"}
+    if "tickle" in keep:
+        cluster.quiet(2.5, lambda: cluster.holders(vip) == {"n1"})  # until the list has gone out
+    assert n1.tool("drain").returncode == 0
+    cluster.wait_holder("n2", vip)
+    assert moves.waiting(connections, 15) == [moves.RESET] * 2
+    assert {name(ns, vip, "80") for ns in clients} == {"web2"}
 
 
 @long

@@ -213,6 +213,9 @@ enum mapping_fate mapping_judge(const struct mapping *mapping, const struct conn
     enum mapping_fate fate = MAPPING_OUTDATED;
     unsigned index = 0;
 
+    /* Only its entry lets a tickle reach a container that is connected to a former holder. */
+    if (entry->is_masqueraded && entry->is_established && entry->is_open)
+        return MAPPING_VALID;
     if (!entry->is_translated)
         return is_local ? MAPPING_OUTDATED : MAPPING_VALID;
     /* The rules reset the client if need be. Until then, the container's FIN still reaches it. */

@@ -119,6 +119,11 @@ def test_each_command_has_its_completion(packages, command):
             in contents(packages[0]))
 
 
+def test_the_package_has_the_changelog_with_the_upgrade_steps(packages):
+    assert "./usr/share/doc/vipgossip/CHANGELOG.md" in {
+        name.removesuffix(".gz") for _, name in contents(packages[0])}
+
+
 def test_lintian_has_nothing_to_say(packages):
     if shutil.which("lintian") is None:
         pytest.skip("lintian is not installed")

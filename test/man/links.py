@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: MIT
 """Every relative link in the Markdown pages leads to a file, and to a heading if it names one.
 Every C file that a page names exists, and so does every page that any file of the tree names: in
-a message, a manual page, a script or a test.
+a message, a manual page, a script or a test. The packages have every page to which their manual
+links.
 
 Usage: links.py ROOT. Prints one line per broken reference; exit 1 if there is one.
 """
@@ -50,6 +51,16 @@ def missing_pages(path, pages):
                        for page in pages)]
 
 
+def unpackaged(root, links):
+    """The packages have docs/, and what scripts/deb/docs lists. The Ansible role and the stack come
+    as files of their own, and the pages for developers may refer to the source."""
+    packaged = [root / name for name in ("docs", *(root / "scripts/deb/docs").read_text().split())]
+    return [(page, f"{link}, which the packages lack") for page, link in links
+            if page.is_relative_to(root / "docs") and page.parent.name != "internals"
+            and not any((page.parent / link.partition("#")[0]).resolve().is_relative_to(one)
+                        for one in (*packaged, root / "scripts"))]
+
+
 def files_of(root):
     found = [*root.iterdir(), *(path for top in FOLDERS for path in (root / top).rglob("*"))]
     return [path for path in sorted(found) if path.is_file()
@@ -66,6 +77,7 @@ def main():
     broken = [(page, link) for page, link in links if not resolves(page, link)]
     broken += [(page, name) for page in pages for name in missing_sources(page, files)]
     broken += [(path, name) for path in files for name in missing_pages(path, pages)]
+    broken += unpackaged(root, links)
     for path, link in broken:
         print(f"{path.relative_to(root)}: broken reference to {link}")
     print(f"{len(links)} links, {len(broken)} broken")

@@ -45,6 +45,9 @@ def test_a_worker_that_is_drained_serves_last_until_it_is_active_again(swarm):
         assert "n1 drained in the swarm" in done.stdout
         assert ("Note: n1 is drained in the swarm, according to n2.\n  Fix: to undo it, run "
                 "'docker node update --availability active n1'") in done.stdout
+        [note] = cluster[name].status()["vip_notes"]
+        assert {"kind": "command",
+                "text": "docker node update --availability active n1"} in note["remedy"]
     events = [json.loads(line) for line in
               cluster["n1"].tool("events", "--json").stdout.splitlines()]
     assert [(one["from"], one["to"], one["node"]) for one in events if one["kind"] == "swarm"] == [

@@ -114,6 +114,15 @@ return found"""
 LATER = """facts.problem_parts[0].problem[0].text += ' for 2 m 10 s';
 facts.vips[0].since_ms = facts.vips[0].verdict_since_ms = 130e3;
 show();"""
+# The lines that a second primary with that name takes.
+SECOND_LINES = """const real = facts;
+facts = { ...real, vips: [{ ...real.vips[0], primaries: [arguments[0]] }] };
+show();
+const name = document.querySelector('#vips dd .warn > span');
+const lines = Math.round(name.offsetHeight / parseFloat(getComputedStyle(name).lineHeight));
+facts = real;
+show();
+return lines"""
 SIZES = """return [...document.querySelectorAll('button, summary')]
     .map(one => Math.min(one.offsetWidth, one.offsetHeight))"""
 HELD_BY_N1 = r"^10\.77\.0\.100 is held by n1$"
@@ -411,6 +420,24 @@ def test_long_names_fit_the_table_of_nodes_which_names_a_drained_vip(three, page
         page.width(width)
         for length in (41, 63):
             assert page.run(OVERFLOW, length) == [], (width, length)
+        assert page.run(SECOND_LINES, "postgres-02.frankfurt.internal.example.de") <= 2, width
+
+
+@pytest.mark.parametrize("count", [1, 3])
+@timing.sensitive()
+def test_a_drained_node_has_a_note_whose_command_undoes_the_drain(make_cluster, serve, browser,
+                                                                  count):
+    vips = {f"v{i}": {"address": [f"10.77.0.{110 + i}"]} for i in range(count - 1)}
+    cluster = make_cluster(3, vip=vips).start()
+    cluster.settle("n1")
+    cluster["n2"].drain()
+    for name in ("n1", "n2"):
+        browser.open(serve(cluster[name]).url)
+        browser.wait_text("#vips", "Note: n2 is drained, for ")
+        assert_shows_the_notes(browser, cluster[name], 1)
+    assert cluster["n2"].tool(*browser.text("#vips .note code").split()[1:]).returncode == 0
+    browser.wait_text("#vips", "^(?!(?s:.*)Note)")
+    assert browser.complaints() == []
 
 
 @timing.sensitive()
@@ -492,15 +519,20 @@ def test_a_short_list_opens_by_keyboard_and_by_touch(make_cluster, serve, browse
     browser.open(serve(cluster["n2"]).url)
     browser.width(360)
     browser.wait_text("#events", "and 4 more moved from n1 to n2")
-    for part, hidden in ("#vips", "10.77.0.105"), ("#nodes", "v3"), ("#events li", "v3"):
+    for part, hidden, subject in (("#vips", "10.77.0.105", "addresses of web"),
+                                  ("#nodes", "v3", "VIPs held by n2"),
+                                  ("#events li", "v3", "VIPs")):
         button = browser.driver.find_element("css selector", f"{part} .more")
         holder = button.find_element("xpath", "..")
         assert hidden not in holder.text and button.text.endswith(" more")
         button.send_keys("\n")
         assert hidden in holder.text and browser.driver.switch_to.active_element == button
+        assert "fewer" in button.accessible_name and subject in button.accessible_name
         browser.tap(button)
         cluster.wait_until(lambda: hidden not in holder.text, "the list has closed")
-    browser.driver.find_element("css selector", "#lanes .more").send_keys("\n")
+    button = browser.driver.find_element("css selector", "#lanes .more")
+    button.send_keys("\n")
+    assert button.accessible_name == "(fewer): VIPs in the timeline"
     assert browser.run("return document.querySelectorAll('.lane.first').length") == 6
     assert browser.run("return document.documentElement.scrollWidth") <= 360
     assert min(browser.run(SIZES)) >= 44

@@ -22,6 +22,12 @@ new MutationObserver(() => {
 TIMES = "return [...document.querySelectorAll('#events time')].map(one => one.textContent)"
 # The browser's clock is wrong by that many milliseconds from now on.
 SET_CLOCK = "const now = Date.now, by = arguments[0]; Date.now = () => now() + by"
+# Borrows the page's state within one script, so that no update comes between.
+SECOND_PRIMARY = """const real = events;
+events = arguments[0].map(([at, kind, node, from, to]) => ({ at, kind, node, from, to, vip: 'a' }));
+const seen = periods({ name: 'a', primaries: arguments[1] }, 100).map(one => [one.from, one.to]);
+events = real;
+return seen"""
 ENDS = r"this warning ends in ([\d.]+) s if nothing changes"
 
 
@@ -251,7 +257,36 @@ def test_a_second_primary_is_never_shown_as_protection(make_cluster, api, serve,
     browser.wait_text("#problems", "no longer fails over")
     browser.wait_text("#vips", r"(?s)but unprotected.*Standbys\s+0\s+Second primary\s+n1")
     browser.wait_text("#events", "n1 is a second primary, so web cannot fail over to it")
+    browser.wait_text("#lanes", r"web\s+n2\s+second primary")
     roles.serve("n1", False)
     browser.wait_text("#events", "n1 is no longer a second primary for web")
+    cluster.wait_until(lambda: browser.run(
+        "return parseFloat(document.querySelector('#lanes .warn').style.right)") > 0,
+        "the period has ended, and stays in the timeline")
     assert "web is protected" not in browser.run("return document.body.innerText")
     assert browser.complaints() == []
+
+
+@timing.sensitive()
+def test_the_timeline_has_a_second_primary_only_while_it_was_observed(three, serve, browser):
+    browser.open(serve(three["n2"]).url)
+    browser.wait_text("#headline", HELD_BY_N1)
+    oldest = (0, "check", None, None, "ok")
+
+    def second(time, before, after):
+        return time, "second_primary", None, before, after
+
+    def restart_at(time):
+        return [(time, "daemon", "n2", None, "stopped"),
+                (time + 10, "daemon", "n2", None, "started")]
+
+    for history, now, expected in (
+            ([oldest], ["n1"], [[0, 100]]),
+            ([oldest, second(20, "n1", None)], [], [[0, 20]]),
+            ([oldest, second(10, None, "n1"), second(20, None, "n3"), second(30, "n1", None),
+              second(40, "n3", None)], [], [[10, 40]]),
+            ([second(10, None, "n1"), (20, "node", "n1", "suspect", "dead"),
+              (30, "node", "n1", "dead", "alive")], ["n1"], [[10, 20], [30, 100]]),
+            ([second(10, None, "n1"), *restart_at(20)], [], [[10, 20]]),
+            ([second(10, None, "n2"), *restart_at(20)], ["n2"], [[10, 20], [30, 100]])):
+        assert browser.run(SECOND_PRIMARY, history, now) == expected, history

@@ -131,12 +131,13 @@ function noteFold({ target }) {
   else opened.delete(target.dataset.key);
 }
 
-/* A button that shows the rest of a list, and hides it again. */
-function opener(key, words) {
+/* A button that shows the rest of a list, and hides it again. A screen reader may announce the
+ * button without its list, so its name has the list's subject. */
+function opener(key, words, subject) {
   const isOpen = opened.has(key);
-  const attributes = { type: 'button', class: 'more', 'data-key': key };
   const label = isOpen ? '(fewer)' : words;
-  return make('button', { ...attributes, 'aria-expanded': `${isOpen}` }, label);
+  const aria = { 'aria-expanded': `${isOpen}`, 'aria-label': `${label}: ${subject}` };
+  return make('button', { type: 'button', class: 'more', 'data-key': key, ...aria }, label);
 }
 
 function toggle(event) {
@@ -146,11 +147,12 @@ function toggle(event) {
   show();
 }
 
-/* Shows "a, b and 3 more", which opens to all names. `key` names the list within the page. */
-function shortList(names, key, most = 3) {
+/* Shows "a, b and 3 more", which opens to all names. `subject` says what the names are. A list
+ * whose subject is not unique within the page needs a `key`. */
+function shortList(names, subject, { most = 3, key = subject } = {}) {
   if (names.length <= most) return list(names);
   const start = opened.has(key) ? `${list(names)} ` : `${names.slice(0, most - 1).join(', ')} and `;
-  return [start, opener(key, `${names.length - most + 1} more`)];
+  return [start, opener(key, `${names.length - most + 1} more`, subject)];
 }
 
 /* `rows` are lists of cells, the first of which begins with a unique name. A column without any

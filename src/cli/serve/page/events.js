@@ -128,7 +128,8 @@ function eventLine({ event, vips }) {
   if (!title) return null;
   const key = JSON.stringify(event);
   const [tone, words] = title;
-  const named = words.split(VIPS).map((part, i) => [i > 0 && shortList(vips, `of ${key}`), part]);
+  const names = () => shortList(vips, words.replace(VIPS, 'VIPs'), { key: `of ${key}` });
+  const named = words.split(VIPS).map((part, i) => [i > 0 && names(), part]);
   const reason = [because(event), event.detail, event.error, event.mac].filter(Boolean);
   return make(
     'li',

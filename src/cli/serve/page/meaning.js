@@ -5,6 +5,7 @@ const LOSS_PERCENT = 10; // from here on `vipgossip status` prints a note too
 
 const here = () => (facts && facts.node) || 'this host';
 const holdersOf = vip => ((vip.holders || []).length > 1 ? vip.holders : present([vip.holder]));
+const secondsOf = vip => (vip.primaries || []).filter(node => node !== vip.holder);
 const heldBy = node => facts.vips.filter(vip => holdersOf(vip).includes(node.name));
 const isLive = node => ['alive', 'suspect'].includes(node.state);
 const checkNamed = name => facts.checks.find(check => check.name === name);
@@ -59,7 +60,10 @@ function judgeNode(node) {
     return { tone: { dead: 'bad', left: 'idle' }[node.state] || 'warn', words: node.state };
   const unhealthy = node.healthy === false || (node.unhealthy_vips || []).length > 0;
   const drained = node.drained || (node.drained_vips || []).length > 0;
-  const some = (state, vips) => [`${state} for `, shortList(vips, `${node.name} ${state}`)];
+  const some = (state, vips) => [
+    `${state} for `,
+    shortList(vips, `VIPs for which ${node.name} is ${state}`),
+  ];
   const words = [
     node.state,
     unhealthy && (node.healthy === false ? 'unhealthy' : some('unhealthy', node.unhealthy_vips)),
@@ -86,13 +90,14 @@ function brokenPaths() {
       (one.self && other.path !== 'direct'));
   const lines = live.map(node => {
     const names = live.filter(other => misses(node, other)).map(other => other.name);
-    const unheard = shortList(names, `unheard by ${node.name}`, 8);
+    const unheard = shortList(names, `nodes that ${node.name} does not hear`, { most: 8 });
     return names.length > 0 && [`${node.name} does not hear `, unheard, ' directly'];
   });
   const lossy = live
     .filter(node => node.path === 'direct' && node.loss_percent >= LOSS_PERCENT)
     .map(node => `${node.name} (${percent(node.loss_percent)})`);
-  const loss = [`${here()} loses packets from `, shortList(lossy, 'lossy', 8)];
+  const senders = shortList(lossy, 'nodes whose packets are lost', { most: 8 });
+  const loss = [`${here()} loses packets from `, senders];
   return [...lines, lossy.length > 0 && loss].filter(Boolean);
 }
 
@@ -120,9 +125,11 @@ function outlook() {
     held.every(vip => vip.holder === first.holder && vip.next === first.next);
   const named = (test, one, many) => {
     const names = facts.nodes.filter(test).map(node => node.name);
-    return names.length > 0 && [shortList(names, many, 4), ` ${names.length === 1 ? one : many}.`];
+    const nodes = shortList(names, `nodes that ${many}`, { most: 4 });
+    return names.length > 0 && [nodes, ` ${names.length === 1 ? one : many}.`];
   };
-  const which = alone.length < held.length && [' ', shortList(alone, 'unprotected', 4)];
+  const unprotected = shortList(alone, 'unprotected VIPs', { most: 4 });
+  const which = alone.length < held.length && [' ', unprotected];
   const sentences = [
     alike && !alone.length && `If ${first.holder} fails, ${first.next} takes over.`,
     alone.length > 0 && ['No other node is ready to take over', which, '.'],

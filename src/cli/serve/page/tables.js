@@ -5,9 +5,13 @@ const fact = (name, words) => make('div', null, make('dt', null, name), make('dd
 
 function vipFacts(vip) {
   const [reached, missed] = [vip.verified_by || [], vip.unverified_by || []];
-  const missing = shortList(missed, `${vip.name} missed`);
+  const missing = shortList(missed, `nodes that do not reach ${vip.name}`);
   const isUnfit = vip.holder && vip.next && (vip.standbys === 0 || missed.includes(vip.next));
-  const seconds = (vip.primaries || []).filter(node => node !== vip.holder);
+  const seconds = secondsOf(vip);
+  const secondNames =
+    seconds.length === 1
+      ? make('span', { class: 'packed' }, seconds)
+      : shortList(seconds, `second primaries of ${vip.name}`);
   const lacksStandby = isUnprotected(vip) && !vip.verdict_intended;
   return make(
     'dl',
@@ -16,9 +20,8 @@ function vipFacts(vip) {
     fact('Next', isUnfit ? badge('warn', `${vip.next}, not ready`) : vip.next || 'no other node'),
     Number.isInteger(vip.standbys) &&
       fact('Standbys', lacksStandby ? badge('warn', '0') : String(vip.standbys)),
-    seconds.length > 0 &&
-      fact('Second primary', badge('warn', shortList(seconds, `${vip.name} primaries`))),
-    reached.length > 0 && fact('Verified by', shortList(reached, `${vip.name} reached`)),
+    seconds.length > 0 && fact('Second primary', badge('warn', secondNames)),
+    reached.length > 0 && fact('Verified by', shortList(reached, `nodes that reach ${vip.name}`)),
     missed.length > 0 && fact('Not reached by', badge(reached.length ? 'warn' : 'bad', missing)),
   );
 }
@@ -52,9 +55,9 @@ function vipState(vip, age) {
   return [badge(tone, words), reason, note(remarks.join(' · '))];
 }
 
-/* The words are those of `vipgossip status`. A server of the previous release sends no notes. */
+/* The words are those of `vipgossip status`. */
 function vipNotes(isWanted) {
-  return (facts.vip_notes ?? []).filter(isWanted).map(({ note: parts, remedy }) => {
+  return facts.vip_notes.filter(isWanted).map(({ note: parts, remedy }) => {
     const subject = subjectOf({ headline: parts });
     return make(
       'div',
@@ -84,7 +87,7 @@ function vipRow(vip, age) {
       addressHeading(vip),
       serviceOf(vip) && make('div', { class: 'name' }, serviceOf(vip)),
       others.length > 0 &&
-        make('div', { class: 'others' }, shortList(others, `${vip.name} addresses`)),
+        make('div', { class: 'others' }, shortList(others, `addresses of ${vip.name}`)),
       note(about.join(' · ')),
     ),
     make('div', null, vipState(vip, age)),
@@ -118,7 +121,7 @@ function priorityOf(node) {
     .filter(([, priority]) => priority !== null && priority !== node.priority)
     .map(([vip, priority]) => `${vip}\xa0${priority}`);
   if (!differing.length) return String(node.priority);
-  return [`${node.priority} (`, shortList(differing, `${node.name} priorities`), ')'];
+  return [`${node.priority} (`, shortList(differing, `priorities of ${node.name}`), ')'];
 }
 
 function nodeRow(node, age) {
@@ -130,7 +133,7 @@ function nodeRow(node, age) {
   return [
     [node.name, node.self && [' ', make('span', { class: 'tag' }, 'this node')]].flat(),
     [badge(tone, words), remark && [' ', make('span', { class: 'small soft' }, remark)]].flat(),
-    held.length > 0 && shortList(held, `${node.name} holds`),
+    held.length > 0 && shortList(held, `VIPs held by ${node.name}`),
     /* A node that is configured by variables is named by its address. */
     addresses.some(address => address !== node.name) && addresses.join(', '),
     priorityOf(node),

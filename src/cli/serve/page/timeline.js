@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: MIT
-/* The timeline of the VIPs that have moved or were not served. Each holder has its own lane, and so
- * has an outage, so that nothing is shown by colour alone. */
+/* The timeline of the VIPs that have moved, were not served or had a second primary. Each of these
+ * states and each holder has its own lane, so that nothing is shown by colour alone. */
 const WINDOWS = [120e3, 600e3, 1800e3, HOUR]; // the shortest one that covers all changes is shown
 const TIMELINES_MAX = 4;
 
@@ -21,13 +21,13 @@ function firstState(vip) {
   return { holder: before('holder'), verdict: before('verdict') };
 }
 
-/* Replays the events, and returns the lane that the VIP was in from when to when. */
-function periods(vip, now) {
+/* Replays the events from `state`, and returns which lane applied from when to when. `laneFor`
+ * returns a state's lane, if any. `apply` changes the state by an event. */
+function replay(state, laneFor, apply, now) {
   const found = [];
-  let state = firstState(vip);
   let from = events[0]?.at ?? now;
   const advance = to => {
-    const [lane, last] = [laneOf(state), found.at(-1)];
+    const [lane, last] = [laneFor(state), found.at(-1)];
     if (lane && last?.label === lane.label && last.to === from) last.to = to;
     else if (lane && to > from) found.push({ ...lane, from, to });
     from = to;
@@ -37,14 +37,60 @@ function periods(vip, now) {
     if (event.kind === 'daemon' && event.to === 'started') state = {};
     advance(event.at);
     if (event.kind === 'daemon' && event.to === 'stopped') state = {};
-    if (event.vip === vip.name && ['holder', 'verdict'].includes(event.kind))
-      state[event.kind] = event.to;
+    apply(state, event);
   }
   advance(Math.max(now, from + 1));
   return found;
 }
 
-/* Returns when the first move or outage began, or Infinity if there was none. */
+function holderPeriods(vip, now) {
+  const apply = (state, event) => {
+    if (event.vip === vip.name && ['holder', 'verdict'].includes(event.kind))
+      state[event.kind] = event.to;
+  };
+  return replay(firstState(vip), laneOf, apply, now);
+}
+
+/* Returns the VIP's second primaries before the oldest event. */
+function firstSeconds(vip) {
+  const found = new Set(secondsOf(vip));
+  for (const { kind, vip: name, from, to } of [...events].reverse()) {
+    if (kind !== 'second_primary' || name !== vip.name) continue;
+    if (from) found.add(from);
+    else found.delete(to);
+  }
+  return found;
+}
+
+/* As in the status, a second primary counts only while it is live. A daemon that starts reports its
+ * peers again, but recalls without an event whether its own node was one. */
+function secondPrimaryPeriods(vip, now) {
+  const seconds = firstSeconds(vip);
+  const laneFor = ({ absent }) =>
+    absent && [...seconds].some(node => !absent.has(node))
+      ? { label: 'second primary', tone: 'warn' }
+      : null;
+  const apply = (state, { kind, vip: name, node, from, to }) => {
+    if (kind === 'daemon' && to === 'started') {
+      state.absent = new Set();
+      for (const one of seconds) if (one !== here()) seconds.delete(one);
+    } else if (kind === 'node') {
+      state.absent?.[isLive({ state: to }) ? 'delete' : 'add'](node);
+    } else if (kind === 'second_primary' && name === vip.name) {
+      if (to) seconds.add(to);
+      else seconds.delete(from);
+    }
+  };
+  return replay({ absent: new Set() }, laneFor, apply, now);
+}
+
+/* Returns the periods of all lanes of the VIP, the earliest first. */
+const periods = (vip, now) =>
+  [...holderPeriods(vip, now), ...secondPrimaryPeriods(vip, now)].sort(
+    (one, other) => one.from - other.from,
+  );
+
+/* Returns when the first move, outage or second primary began, or Infinity if there was none. */
 const firstChange = all =>
   all.find(one => one.tone !== 'good' || one.label !== all[0].label)?.from ?? Infinity;
 
@@ -89,10 +135,11 @@ function showTimeline(now) {
   const start = now - (WINDOWS.find(length => first > now - 0.9 * length) || HOUR);
   const more = changed.length - TIMELINES_MAX;
   const shown = opened.has('lanes') ? changed : changed.slice(0, TIMELINES_MAX);
+  const rest = opener('lanes', count(more, 'more VIP'), 'VIPs in the timeline');
   at('lanes').hidden = !changed.length;
   fill(at('lanes'), [
     shown.map(one => lanes(one, start, now)),
     axis(start, now),
-    more > 0 && make('div', { class: 'axis soft' }, opener('lanes', count(more, 'more VIP'))),
+    more > 0 && make('div', { class: 'axis soft' }, rest),
   ]);
 }

@@ -227,9 +227,13 @@ def test_a_clone_serves_while_the_cluster_is_away_and_gives_way_to_the_original(
 
 
 @pytest.mark.long
+@pytest.mark.two_holders("the kernel of a killed holder")
 def test_a_disk_that_moves_to_another_machine_keeps_its_name(make_hosts):
-    cluster = make_hosts("a", "b", "a", node={"a": {"priority": 200}})
+    # Without a delay of its own, the VIP would stay on b for a minute after the new machine's boot.
+    cluster = make_hosts("a", "b", "a", node={"a": {"priority": 200}},
+                         vip={"web": {"preempt_delay": "0s"}})
     wait_met(cluster.start("n1", "n2"))
+    cluster.wait_holder("n1")
     wait_stored(cluster, "n1", "own")
     cluster["n1"].kill()
     shutil.copytree(cluster["n1"].state, cluster["n3"].state)

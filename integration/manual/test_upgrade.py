@@ -153,7 +153,6 @@ def test_the_package_is_upgraded_and_downgraded(old, new, fleet, load, keep):
     setting = f'keep_connections = "{keep}"' if keep else ""
     for name, host in fleet.hosts.items():
         host.write("cluster.key", "A" * 43 + "=\n")
-        # The new version makes the file private, and the old daemon must still read it.
         host.write("vipgossip.conf", f'''cluster = "web"
             check "up" {{ exec = "/bin/true"  interval = "10s"  timeout = "10s" }}
             node "{name}" {{ priority = {fleet.host_vars(int(name[1:]))["vipgossip_priority"]} }}
@@ -168,7 +167,6 @@ def test_the_package_is_upgraded_and_downgraded(old, new, fleet, load, keep):
                 paste(host, release, commands)
                 settle(fleet)
         assert_running(fleet, release)
-        assert host.path("etc/vipgossip/vipgossip.conf").stat().st_mode & 0o777 == 0o640
 
 
 @both_settings

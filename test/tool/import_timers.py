@@ -128,6 +128,12 @@ class Preemption(Delays):
                                + instance("10.1.0.8", number=52, inside="down_timer_adverts 10")
                                + instance("10.1.0.7", number=53), "11s 11s 4s"))
 
+    def test_a_sync_group_does_not_preempt_if_one_of_its_instances_never_outranks(self):
+        said = self.convert(1, *(
+            "vrrp_sync_group g {\ngroup { v51eth0 v52eth0 }\n}\n" + web(f"priority {priority}")
+            + instance("10.1.0.8", number=52) for priority in (100, 90)))
+        self.assertEqual((said.count("preempt = false"), delays_of(said)), (2, []))
+
     def test_one_configuration_has_the_longest_wait_of_the_preferred_nodes(self):
         def delays(code, *insides):
             return delays_of(self.convert(code, *(

@@ -170,10 +170,16 @@ static bool is_preferred(const struct plan_vip *vip, unsigned node)
     return false;
 }
 
+/* The delay of a VIP in a shared file. */
+struct agreement {
+    int64_t delay_ms; /* DELAY_NEVER if no node preempts */
+    bool differs;     /* between the nodes' files */
+};
+
 /* Chooses one delay for all nodes: the longest, so that no node returns sooner than before. The
  * preferred nodes decide if any of them preempts. The others preempt only by a weight, which
  * vipgossip does not delay. */
-static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
+static struct agreement agree_on_delay(struct plan *plan, const struct plan_vip *vip)
 {
     int64_t preferred_ms = DELAY_NEVER;
     int64_t other_ms = DELAY_NEVER;
@@ -192,16 +198,24 @@ static void agree_on_delay(struct plan *plan, struct plan_vip *vip)
         configured_ms = own.configured_ms;
         is_first = false;
     }
-    const int64_t agreed_ms = preferred_ms != DELAY_NEVER ? preferred_ms : other_ms;
+    return (struct agreement){preferred_ms != DELAY_NEVER ? preferred_ms : other_ms, differs};
+}
 
-    vip->preempt = agreed_ms != DELAY_NEVER;
-    vip->preempt_delay_ms = vip->preempt ? agreed_ms : 0;
-    if (differs)
+static void convert_shared_preemption(struct plan *plan, struct plan_vip *vip)
+{
+    const struct agreement agreed = agree_on_delay(plan, vip);
+
+    /* Under both daemons, a group preempts only if all of its VIPs do. */
+    vip->preempt = true;
+    EACH_BIT (i, plan_find_companions(plan, vip))
+        vip->preempt &= agree_on_delay(plan, &plan->vips[i]).delay_ms != DELAY_NEVER;
+    vip->preempt_delay_ms = vip->preempt ? agreed.delay_ms : 0;
+    if (vip->preempt && agreed.differs)
         note_add(plan->notes, REVIEW_OF(vip),
                  "%s: nopreempt or preempt_delay differs between the nodes. In the result every "
                  "node preempts, after %s. To keep the difference, run 'vipgossip import' on each "
                  "host.",
-                 vip->name, value_duration(plan->arena, agreed_ms));
+                 vip->name, value_duration(plan->arena, agreed.delay_ms));
 }
 
 static void convert_preemption(struct plan *plan, struct plan_vip *vip)
@@ -210,7 +224,7 @@ static void convert_preemption(struct plan *plan, struct plan_vip *vip)
         vip->preempt = true; /* must match on all nodes; others may lack nopreempt */
         vip->preempt_delay_ms = delay_of(plan, vip, 0).total_ms;
     } else {
-        agree_on_delay(plan, vip);
+        convert_shared_preemption(plan, vip);
     }
 }
 

@@ -7,6 +7,16 @@ import unittest
 
 from import_support import Conversions, instance, refusal, run
 
+TRACKER = instance("10.1.0.9", inside="track_script { c }")
+
+
+def sync_group(inside, *members):
+    """A sync group with an instance for each text in `members`."""
+    instances = "".join(instance(f"10.1.0.{i}", number=i, inside=text)
+                        for i, text in enumerate(members, 8))
+    names = "\n".join(re.findall(r"vrrp_instance (\S+)", instances))
+    return f"vrrp_sync_group g {{\ngroup {{\n{names}\n}}\n{inside}\n}}\n{instances}"
+
 
 def balancer(*servers, more=""):
     """A virtual_server with a real_server for each (port, lines)."""
@@ -101,6 +111,79 @@ class Advice(Conversions):
             instance(f"10.1.0.{i}", number=i, inside=f"track_script {{\nc weight {i - 8}\n}}")
             for i in (8, 9)))
         self.assert_steps(said, "exit 1", "Keep the command", "omits its weight")
+
+    def sleeping_check(self, keys="weight -5", sleeps="sleep 3", stop="killall keepalived"):
+        return self.stopping_check(keys, f"{{ nginx; {sleeps}; pidof nginx || {stop}; }}")
+
+    def timeouts(self, *texts):
+        """Returns the timeouts of the result, which the daemon must accept."""
+        files = [self.directory / f"10.1.0.{i + 1}.conf" for i in range(len(texts))]
+        for file, text in zip(files, texts):
+            file.write_text(text)
+        result = run(*map(str, files)).stdout
+        self.assertIsNone(refusal(result))
+        return re.findall(r"^ *timeout = (\w+)", result.decode(), re.M)
+
+    def test_only_a_check_whose_weight_is_omitted_gets_time_for_its_sleeps(self):
+        for keys, entry, wanted in (("weight -5", "c", "5s"), ("weight 2", "c", "5s"),
+                                    ("weight 2 reverse", "c", "5s"), ("", "c weight -5", "5s"),
+                                    ("weight -5\ntimeout 10", "c", "13s"), ("", "c", "2s"),
+                                    ("weight -5", "c weight 0", "2s")):
+            with self.subTest((keys, entry)):
+                self.assertEqual(self.timeouts(self.sleeping_check(keys) + instance(
+                    "10.1.0.9", inside=f"track_script {{\n{entry}\n}}")), [wanted])
+        for stop in ("exit 1", "halt_unit keepalived"):
+            with self.subTest(stop):
+                self.assertEqual(self.timeouts(self.sleeping_check(stop=stop) + TRACKER), ["2s"])
+
+    def test_each_sleep_of_a_known_length_counts_once(self):
+        for sleeps, wanted in (("true", "2s"), ("sleep 1; /bin/sleep 2s", "5s"),
+                               ("sleep 0.5; sleep .25", "2750ms"), ("sleep 0.5m", "32s"),
+                               ("sleep $WAIT", "2s"), ("sleep 500ms", "2s"), ("echo sleep 9", "2s"),
+                               ("for i in 1 2 3; do sleep 1; done", "3s")):
+            with self.subTest(sleeps):
+                self.assertEqual(self.timeouts(self.sleeping_check(sleeps=sleeps) + TRACKER),
+                                 [wanted])
+
+    def test_sleeps_beyond_the_longest_timeout_are_reported(self):
+        for keys, sleeps, is_cut in (("", "sleep 58", False), ("", "sleep 59", True),
+                                     ("", "sleep 1h", True), ("", "sleep 9999999d", True),
+                                     ("timeout 90", "sleep 1", True)):
+            with self.subTest((keys, sleeps)):
+                text = self.sleeping_check(f"weight -5\n{keys}", sleeps) + TRACKER
+                self.assertEqual(self.timeouts(text), ["60s"])
+                said = self.convert(1, text)
+                self.assertIn("exit 0 within 60s", said)
+                self.assertEqual("the timing was adjusted" in said, is_cut)
+
+    def test_a_script_with_a_weight_in_only_some_places_stays_one_check(self):
+        check = self.sleeping_check("")
+        for weights in ((0, -5), (-5, 0)):
+            blocks = [f"track_script {{\nc weight {weight}\n}}" for weight in weights]
+            with self.subTest(weights):
+                text = check + "".join(instance(f"10.1.0.{i}", number=i, inside=block)
+                                       for i, block in enumerate(blocks, 8))
+                self.assertEqual(self.timeouts(text), ["5s"])
+                self.assertIn("exit 0 within 5s", self.convert(1, text))
+                self.assertEqual(self.timeouts(*(check + instance("10.1.0.9", inside=block)
+                                                 for block in blocks)), ["5s"])
+
+    def test_sleeps_count_in_a_sync_group_only_where_the_weight_did(self):
+        for in_group, in_instance, wanted in (
+                ("sync_group_tracking_weight\ntrack_script { c }", "", ["5s"]),
+                ("sync_group_tracking_weight", "track_script { c }", ["5s"]),
+                ("", "track_script { c }", [])):
+            with self.subTest((in_group, in_instance)):
+                self.assertEqual(self.timeouts(
+                    self.sleeping_check() + sync_group(in_group, in_instance, in_instance)), wanted)
+
+    def test_the_steps_name_the_sleeps_that_import_could_not_add(self):
+        edit = ("; exit 1; }", "Keep the command")
+        self.assert_steps(self.convert(1, self.sleeping_check() + TRACKER), *edit,
+                          "within 5s, because the result omits its weight. If the script sleeps in")
+        self.assert_steps(
+            self.convert(1, self.sleeping_check(stop="halt_unit keepalived") + TRACKER), *edit,
+            "add that time to the check's timeout", "within 2s.", "never")
 
     def test_a_notify_script_that_stops_keepalived_keeps_the_command(self):
         script = self.write("fault", "systemctl stop keepalived")

@@ -8,6 +8,7 @@
 
 #include "keepalived/expand.h"
 #include "own_file.h"
+#include "plan/advice.h"
 #include "plan/plan_balancer.h"
 #include "plan/stops.h"
 
@@ -59,7 +60,8 @@ static bool accept_check(const struct conf *conf, const struct conf_check *check
                        "check %s: %s stops keepalived, but the check has a weight. After the "
                        "migration, its failure would only lower the priority.\n"
                        "Keep that command, and delete the check's weight from " CONF_FILE_DEFAULT
-                       ". For a database, also set preempt_delay = never in the vip section, or a "
+                       ". " ADVICE_ADD_SLEEPS
+                       " For a database, also set preempt_delay = never in the vip section, or a "
                        "repaired host takes the VIP back. If vipgossipd runs, reload it.",
                        check->name, place_of(&found.any));
     return ret;

@@ -82,9 +82,11 @@ void advice_record(struct plan *plan, const struct program *program, const struc
     (*at)->has_lasting_stop |= stops;
     all->vips |= use->vips;
     all->backup_vips |= use->backup_vips;
+    /* The advice names the timeout only for the uses that had a weight. */
+    if (use->had_weight && (!all->had_weight || use->timeout_ms < all->timeout_ms))
+        all->timeout_ms = use->timeout_ms;
     all->had_weight |= use->had_weight;
     all->has_weight |= use->has_weight;
-    all->timeout_ms = value_clamp(use->timeout_ms, 0, all->timeout_ms);
 }
 
 bool advice_has_mention(const struct plan *plan)
@@ -143,6 +145,27 @@ static bool moves_every_vip(const struct plan *plan, uint32_t checked)
     return (unsigned)__builtin_popcount(moved) == plan->vip_count;
 }
 
+static void add_weight_steps(const struct plan *plan, const struct plan_script *script,
+                             struct note_steps *steps)
+{
+    const bool may_sleep = script->program.reliance.is_slow || script->program.is_suspect;
+    const char *reason = "";
+
+    if (script->use.has_weight)
+        note_step(steps, arena_format(plan->arena,
+                                      "Delete this check's weight line from the result, or a "
+                                      "failure only lowers the priority.%s",
+                                      may_sleep ? " " ADVICE_ADD_SLEEPS : ""));
+    else if (may_sleep)
+        reason = ", because the result omits its weight. If the script sleeps in a loop or for a "
+                 "variable time, raise the check's timeout to cover that";
+    else
+        reason = ", because the result omits its weight";
+    note_step(steps, arena_format(plan->arena,
+                                  "Test the script: a healthy run must now exit 0 within %s%s.",
+                                  value_duration(plan->arena, script->use.timeout_ms), reason));
+}
+
 static void add_check_steps(const struct plan *plan, const struct plan_script *script,
                             struct note_steps *steps)
 {
@@ -154,15 +177,8 @@ static void add_check_steps(const struct plan *plan, const struct plan_script *s
                                   is_in_result ? "In the result, add" : "Add"));
     if (!is_in_result)
         note_step(steps, STEP_KEEP);
-    if (script->use.has_weight)
-        note_step(steps, "Delete this check's weight line from the result, or a failure only "
-                         "lowers the priority.");
     if (script->use.had_weight)
-        note_step(
-            steps,
-            arena_format(plan->arena, "Test the script: a healthy run must now exit 0 within %s%s.",
-                         value_duration(plan->arena, script->use.timeout_ms),
-                         script->use.has_weight ? "" : ", because the result omits its weight"));
+        add_weight_steps(plan, script, steps);
     if (!moves_every_vip(plan, script->use.vips))
         note_step(steps, "Delete this check's vip line from the result, because a stopped "
                          "keepalived released every VIP.");

@@ -8,6 +8,9 @@
 #include "plan/plan.h"
 #include "plan/program.h"
 
+/* Follows the advice to delete a weight. Import does this itself for a weight that it omits. */
+#define ADVICE_ADD_SLEEPS "If the script sleeps, add that time to the check's timeout."
+
 enum script_role {
     SCRIPT_CHECK,
     SCRIPT_NOTIFY,
@@ -22,7 +25,7 @@ struct script_use {
     uint32_t backup_vips; /* bit per VIP for which the script gets BACKUP */
     bool had_weight;      /* in keepalived */
     bool has_weight;      /* in the result */
-    int64_t timeout_ms;   /* of a check */
+    int64_t timeout_ms;   /* of a check, in the result */
 };
 
 /* Records one use of a script. */

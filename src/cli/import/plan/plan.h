@@ -74,6 +74,7 @@ struct plan_check {
     const char *interval; /* a template variable, in seconds; may be nullptr */
     int64_t interval_ms;
     int64_t timeout_ms; /* 0: default */
+    int64_t sleep_ms;   /* what the result adds to `timeout_ms` for the script's sleeps */
     int rise;
     int fall;
     int added_rise; /* the runs that patience_add() has added to `rise` */

@@ -142,6 +142,12 @@ static void use_builtin(struct plan *plan, const struct builtin_check *builtin,
                                 nullptr);
 }
 
+/* Returns the timeout that the result has. */
+static int64_t total_timeout_ms(const struct plan_check *check)
+{
+    return value_clamp(check->timeout_ms + check->sleep_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS);
+}
+
 static bool convert_script(struct plan *plan, const struct track *track, struct plan_check *ret)
 {
     const struct program_site site = {.statement = track->definition->script,
@@ -163,14 +169,17 @@ static bool convert_script(struct plan *plan, const struct track *track, struct 
     ret->mentions_keepalived = program.reliance.is_found;
     ret->may_stop = program_may_stop(&program);
     ret->plainly_stops = ret->may_stop && program_find_stops(&program, STOPS_PLAIN).any.is_found;
+    /* Such a script often restarts its service, and sleeps past the timeout. That only lowered the
+     * priority, but without the weight it would move the VIP for good. */
+    if (ret->plainly_stops && track->weight != 0)
+        ret->sleep_ms = program.reliance.sleep_ms;
     advice_record(plan, &program,
-                  &(struct script_use){
-                      .role = SCRIPT_CHECK,
-                      .statement = site.statement,
-                      .vips = UINT32_C(1) << track->vip,
-                      .had_weight = track->weight != 0,
-                      .has_weight = track->weight != 0 && !ret->plainly_stops,
-                      .timeout_ms = value_clamp(ret->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS)});
+                  &(struct script_use){.role = SCRIPT_CHECK,
+                                       .statement = site.statement,
+                                       .vips = UINT32_C(1) << track->vip,
+                                       .had_weight = track->weight != 0,
+                                       .has_weight = track->weight != 0 && !ret->plainly_stops,
+                                       .timeout_ms = total_timeout_ms(ret)});
     ret->values = ret->exec = program.exec;
     if (builtin_find(plan->arena, &program.words, &builtin)) {
         use_builtin(plan, &builtin, ret);
@@ -258,10 +267,11 @@ static void limit_timing(struct plan *plan, const struct track *track, struct pl
     check->interval_ms = value_clamp(check->interval_ms, CHECK_INTERVAL_MIN_MS, INTERVAL_MAX_MS);
     if (check->timeout_ms > 0)
         check->timeout_ms = value_clamp(check->timeout_ms, TIMEOUT_MIN_MS, TIMEOUT_MAX_MS);
+    check->sleep_ms = value_clamp(check->sleep_ms, 0, TIMEOUT_MAX_MS - check->timeout_ms);
     check->rise = (int)value_clamp(check->rise, 1, CHECK_COUNT_MAX);
     check->fall = (int)value_clamp(check->fall, 1, CHECK_COUNT_MAX);
     if (check->interval_ms != wanted.interval_ms || check->timeout_ms < wanted.timeout_ms ||
-        check->rise < wanted.rise || check->fall < wanted.fall)
+        check->sleep_ms < wanted.sleep_ms || check->rise < wanted.rise || check->fall < wanted.fall)
         note_add(plan->notes, REVIEW_AT(track->member.statement->place),
                  "%s %.64s: the timing was adjusted. The limits are an interval of 100ms to 60m, a "
                  "timeout of 1m, and %d for rise and fall.",
@@ -307,7 +317,7 @@ static bool texts_equal(const char *a, const char *b)
     return a == nullptr || b == nullptr ? a == b : strcmp(a, b) == 0;
 }
 
-/* Compares everything but the VIPs and the nodes. */
+/* Compares everything but the VIPs, the nodes and the sleeps. */
 static bool is_same(const struct plan_check *a, const struct plan_check *b)
 {
     return strcmp(a->name, b->name) == 0 && strcmp(a->key, b->key) == 0 &&
@@ -316,6 +326,14 @@ static bool is_same(const struct plan_check *a, const struct plan_check *b)
            a->rise == b->rise && a->fall == b->fall && a->weight == b->weight &&
            a->rises_at_start == b->rises_at_start &&
            a->accepts_any_status == b->accepts_any_status && a->is_insecure == b->is_insecure;
+}
+
+/* A script that only some instances track with a weight stays one check. As two checks, it would
+ * restart its service twice, and the shorter timeout would still move a VIP. */
+static void merge_sleeps(struct plan_check *kept, const struct plan_check *other)
+{
+    if (other->sleep_ms > kept->sleep_ms)
+        kept->sleep_ms = other->sleep_ms;
 }
 
 static bool wrap_in_shell(struct plan *plan, struct plan_check *check, const char *line)
@@ -363,6 +381,7 @@ static void collect_check(struct collection *all, const struct track *track,
     }
     if (i == all->count)
         all->checks[all->count++] = *check;
+    merge_sleeps(&all->checks[i], check);
     if (track->weight > 0 && (all->checks[i].nodes & node) == 0)
         all->plan->vips[track->vip].bonus[track->node] +=
             track->is_reverse ? -track->weight : track->weight;
@@ -508,6 +527,7 @@ static void add_to_plan(struct plan *plan, struct plan_check *check, unsigned vi
     }
     if (i == plan->check_count)
         plan->checks[plan->check_count++] = *check;
+    merge_sleeps(&plan->checks[i], check);
     plan->checks[i].vips |= UINT32_C(1) << vip;
 }
 

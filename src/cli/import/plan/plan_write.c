@@ -238,6 +238,19 @@ static void write_counts(const struct plan *plan, FILE *out, const struct plan_c
     (void)fprintf(out, "    fall = %d\n", check->fall);
 }
 
+static void write_timeout(const struct plan *plan, FILE *out, const struct plan_check *check)
+{
+    if (check->sleep_ms > 0)
+        write_comment(out, "    ",
+                      arena_format(plan->arena,
+                                   "Raised from %s for the script's sleeps, because without a "
+                                   "weight a run that times out moves the VIP. A script that hangs "
+                                   "now takes this long to fail.",
+                                   value_duration(plan->arena, check->timeout_ms)));
+    if (check->timeout_ms > 0)
+        write_duration(plan, out, "    timeout", check->timeout_ms + check->sleep_ms);
+}
+
 static void write_check(const struct plan *plan, FILE *out, const struct plan_check *check)
 {
     const char *names[VIPS_MAX];
@@ -253,8 +266,7 @@ static void write_check(const struct plan *plan, FILE *out, const struct plan_ch
         (void)fprintf(out, "    interval = \"%ss\"\n", check->interval);
     else
         write_duration(plan, out, "    interval", check->interval_ms);
-    if (check->timeout_ms > 0)
-        write_duration(plan, out, "    timeout", check->timeout_ms);
+    write_timeout(plan, out, check);
     write_counts(plan, out, check);
     if (check->rise > 1 && !check->rises_at_start)
         (void)fprintf(out, "    rise_at_start = false\n");

@@ -16,6 +16,7 @@
 #include "base/local_host.h"
 #include "base/value.h"
 
+#include "common/array.h"
 #include "text/textfile.h"
 
 #include <ctype.h>
@@ -250,9 +251,16 @@ static size_t scan_separator(struct command *command, const char *at)
 /* Returns the length of "sleep WORD", or 0 if that is not known. */
 static int64_t parse_sleep(struct arena *arena, const char *word)
 {
-    const int64_t ms = value_ms(arena, word, 0);
+    static const struct {
+        const char *suffix;
+        int64_t seconds;
+    } units[] = {{"", 1}, {"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86400}};
+    const char *suffix = word + strspn(word, "0123456789.");
 
-    return ends_with(word, "m") ? ms * 60 : ms;
+    for (size_t i = 0; i < ARRAY_SIZE(units); i++)
+        if (strcmp(suffix, units[i].suffix) == 0)
+            return value_ms(arena, word, 0) * units[i].seconds;
+    return 0;
 }
 
 static bool starts_replication(const char *previous, const char *word, const char *rest)

@@ -14,7 +14,7 @@ struct reliance {
     bool is_read;          /* at least one script was read */
     bool is_slow;          /* a command sleeps, or starts a replication */
     const char *slow_file; /* the script that has it; nullptr: the command itself */
-    int64_t sleep_ms;      /* the sum of the sleeps whose length is known */
+    int64_t sleep_ms;      /* the sum of the sleeps whose length is known, each counted once */
 };
 
 /* Searches for uses of keepalived itself in the command, the scripts that it names, and the scripts

@@ -5,13 +5,14 @@ import re
 
 import pytest
 
-from lab import pages, server_host, switch_hosts
+from lab import import_advice, network, pages, server_host, switch_hosts
 from lab.switch_hosts import CONF, NOTIFY, PREPARE, SLEEPER, drop_in
 
 pytestmark = [pytest.mark.long, pytest.mark.root("boot systemd")]
 
 UNITS = server_host.UNITS
 ORDER = f"{UNITS}/vipgossip-boot-order.service"
+RESULT = import_advice.CONF
 START = "systemctl enable --now keepalived nginx"
 ENABLED = "[Install]\nWantedBy=multi-user.target\n"
 # A unit that keeps starting for as long as the file /etc/closed exists.
@@ -139,6 +140,17 @@ def test_prepare_warns_of_a_startup_delay_that_nothing_covers(make_hosts):
     hosts.start(command=START)
     hosts.master.shell(f"printf 'global_defs {{\\nvrrp_startup_delay 30\\n}}\\n' >>{CONF}")
     assert "Set 'startup_delay = 30000ms'" in hosts.master.shell(PREPARE)
+
+
+def test_prepare_asks_for_no_startup_delay_if_another_vip_keeps_the_group_from_failing_back(
+        make_hosts):
+    hosts = make_hosts(1)
+    hosts.start(command=START)
+    hosts.master.shell(f"printf 'global_defs {{\\nvrrp_startup_delay 30\\n}}\\n' >>{CONF}")
+    text = hosts.master.path(RESULT).read_text().replace("preempt_delay", "group = g preempt_delay")
+    hosts.master.put(RESULT, f"{text}vip db {{ address = {network.V4.format(101)} group = g "
+                             "preempt_delay = never }\n")
+    assert "startup delay" not in hosts.master.shell(PREPARE)
 
 
 @pytest.mark.two_holders("the kernel of a host without power")

@@ -15,6 +15,7 @@
 #include "unit_file.h"
 
 #include "common/span.h"
+#include "conf/stay.h"
 #include "shared/invocation.h"
 #include "shared/unit.h"
 #include "text/buffer.h"
@@ -176,10 +177,12 @@ static void warn_of_short_delay(const struct conf *conf, FILE *err)
     const int64_t needed_ms = keepalived_read_timers(conf).boot_delay_ms;
     bool is_short = false;
 
-    for (const struct conf_vip *vip = conf->vips; vip < conf->vips + conf->vip_count; vip++)
-        is_short |=
-            vip->pool == 0 && vip->preempt &&
-            (int64_t)((conf->startup_delay_ns + vip->preempt_delay_ns) / NS_PER_MS) < needed_ms;
+    for (unsigned i = 0; i < conf->vip_count; i++) {
+        const uint64_t wait_ns = conf->startup_delay_ns + conf_vip_preempt_delay_ns(conf, i);
+
+        is_short |= conf->vips[i].pool == 0 && conf->vips[i].preempt &&
+                    (int64_t)(wait_ns / NS_PER_MS) < needed_ms;
+    }
     if (is_short)
         cli_error(err,
                   "warning: the configuration does not cover keepalived's startup delay, so a "

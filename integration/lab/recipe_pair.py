@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Two hosts that run a recipe, the steps of their migration, and the faults of the preferred
-one."""
+"""Two hosts that run a recipe, the steps of their migration, and their faults."""
 import re
 import time
 
@@ -79,21 +78,22 @@ class Pair:
         self.uses_keepalived = True
         self.settle()
 
-    # Faults of n1, and their repair.
+    # Faults and their repair, on n1 unless another host is given.
 
-    def kill_service(self) -> None:
-        self.preferred.shell(f"systemctl kill --signal=KILL {self.recipe.unit}")
+    def kill_service(self, host: server_host.ServerHost | None = None) -> None:
+        (host or self.preferred).shell(f"systemctl kill --signal=KILL {self.recipe.unit}")
 
-    def break_service(self) -> None:
+    def break_service(self, host: server_host.ServerHost | None = None) -> None:
         """Kills the service. Neither systemd nor a check can start it until repair_service()."""
-        self.preferred.shell(f"chmod a-x {self.recipe.program}")
-        self.kill_service()
+        (host or self.preferred).shell(f"chmod a-x {self.recipe.program}")
+        self.kill_service(host)
 
-    def repair_service(self) -> None:
-        self.preferred.shell(f"chmod a+x {self.recipe.program} && systemctl reset-failed && "
-                             f"systemctl start {self.recipe.unit}")
+    def repair_service(self, host: server_host.ServerHost | None = None) -> None:
+        host = host or self.preferred
+        host.shell(f"chmod a+x {self.recipe.program} && systemctl reset-failed && "
+                   f"systemctl start {self.recipe.unit}")
         if self.uses_keepalived and not self.recipe.stays_away:
-            self.preferred.shell("systemctl start keepalived")
+            host.shell("systemctl start keepalived")
 
     def wait_started(self, host: server_host.ServerHost) -> None:
         daemon = "keepalived" if self.uses_keepalived else "vipgossipd"

@@ -32,6 +32,7 @@ INSTANCE = """vrrp_instance main {{
     }}
     {track}
     {notify}
+    {nopreempt}
 }}
 """
 NGINX_CONF = """pid /run/nginx.pid;
@@ -109,6 +110,7 @@ class Recipe:
     has_data: bool = False
     # The service is not started at boot, and a repaired n1 must not get the VIP back.
     stays_away: bool = False
+    nopreempt: tuple[str, ...] = ()  # the hosts that have that keyword
 
     @property
     def unit(self) -> str:
@@ -145,7 +147,8 @@ class Recipe:
         self.install_service(host)
         text = INSTANCE.format(priority=PRIORITIES[name], vip=cluster.VIP,
                                advert=self.advert_seconds, track=TRACK_SCRIPT if self.check else "",
-                               notify=f"notify {NOTIFY}" if self.notify else "")
+                               notify=f"notify {NOTIFY}" if self.notify else "",
+                               nopreempt="nopreempt" if name in self.nopreempt else "")
         if self.check:
             host.put(CHECK, f"#!/bin/sh\n{self.check}", 0o755)
             text = VRRP_SCRIPT.format(check=CHECK, interval=CHECK_SECONDS,
@@ -184,6 +187,11 @@ esac
 DATABASE = Recipe("/usr/bin/redis-server", install_primary_or_replica, has_data=True,
                   stays_away=True, check="redis-cli ping || systemctl stop keepalived\n",
                   notify='[ "$3" != MASTER ] || redis-cli replicaof no one\n')
+
+# The operator promotes the replica. Only the preferred host could preempt, so only it needs
+# nopreempt.
+NOPREEMPT = Recipe("/usr/bin/redis-server", install_primary_or_replica, has_data=True,
+                   stays_away=True, check="redis-cli ping\n", nopreempt=("n1",))
 
 BY_NAME = {"nginx": NGINX, "haproxy": HAPROXY, "redis": REDIS, "database": DATABASE}
 

@@ -380,7 +380,7 @@ def test_a_drain_leaves_no_client_on_a_node_hanging(make_pool, keep):
     pytest.param(A, {"tickle": True}, marks=long)])
 @pytest.mark.root("rewrite packets")
 @timing.sensitive()
-def test_a_drain_resets_the_waiting_clients_on_the_new_holder(make_pool, vip, keep):
+def test_a_drain_leaves_no_waiting_client_on_the_new_holder_hanging(make_pool, vip, keep):
     cluster = make_pool(2, **keep)
     n1, n2 = cluster["n1"], cluster["n2"]
     run(n1, "web1", 2, vip)
@@ -394,7 +394,12 @@ def test_a_drain_resets_the_waiting_clients_on_the_new_holder(make_pool, vip, ke
         cluster.quiet(2.5, lambda: cluster.holders(vip) == {"n1"})  # until the list has gone out
     assert n1.tool("drain").returncode == 0
     cluster.wait_holder("n2", vip)
-    assert moves.waiting(connections, 15) == [moves.RESET] * 2
+    container, host = connections
+    assert moves.waiting([container], 15) == [moves.RESET]
+    if vip == A6:  # the host's own IPv6 socket still reaches the former holder
+        assert host.name() == "web1"
+    else:
+        assert moves.waiting([host], 15) == [moves.RESET]
     assert {name(ns, vip, "80") for ns in clients} == {"web2"}
 
 

@@ -5,7 +5,7 @@
 ---
 namespace: "vipgossip"
 name: "vipgossip"
-version: "1.9.0"
+version: "1.9.1"
 description: "Deploys and operates vipgossip, which keeps virtual IP addresses on a live node"
 readme: "README.md"
 authors: ["the vipgossip authors"]

@@ -3,6 +3,7 @@
 import abc
 import contextlib
 import itertools
+import json
 import re
 import socket
 import threading
@@ -104,6 +105,18 @@ class Postgresql(Pair):
 
     def is_streaming(self, primary: Host) -> bool:
         return primary.paste(self.block('su - postgres -c "psql')) == "streaming\n"
+
+    @staticmethod
+    def was_following(replica: Host) -> bool:
+        """Judges a replica by its events, as the page does after the primary has failed."""
+        events = map(json.loads, replica.paste("vipgossip events --json\n").splitlines())
+        is_passing = was_passing = False
+        for event in events:
+            if event["kind"] == "check" and event["check"] == "replication":
+                is_passing = event["to"] == "ok"
+            elif event["kind"] == "holder" and not event["to"]:
+                was_passing = is_passing
+        return was_passing
 
     def switch_over(self, primary: Host, replica: Host) -> None:
         primary.follow(self.block("touch /var/lib/postgresql"))

@@ -220,6 +220,9 @@ def test_the_postgresql_how_to_as_printed(make_story):
     story.cut_power()
     site.wait(lambda: story.replica.status()["status"] == "critical", "status is CRITICAL")
     assert site.holders(VIP) == []
+    site.wait(lambda: not any(check["ok"] for check in story.replica.status()["checks"]),
+              "the check fails on the good replica too")
+    assert pair.was_following(story.replica)
     story.fail_over()
     story.switch_on(story.replica)
     site.wait(lambda: (story.replica.root / DATA[1:] / "standby.signal").exists()
@@ -282,6 +285,34 @@ def test_status_warns_of_a_postgresql_replica_that_does_not_follow(make_story):
         change_behind_replica("alter system set wal_keep_size = 0", "select pg_reload_conf()",
                               *["select pg_switch_wal()", "checkpoint"] * 4)
         pair.rejoin(replica)
+
+
+def test_a_postgresql_replica_whose_replay_is_paused_is_reported_and_repaired(make_story):
+    story = make_story(databases.Postgresql)
+    site, pair, primary, replica = story.site, story.pair, story.primary, story.replica
+
+    def set_limit(host, limit):
+        host.paste(f"echo max_connections = {limit} >/etc/postgresql/15/main/conf.d/more.conf\n"
+                   f"systemctl restart {pair.unit}\n")
+
+    def pause_replay(limit):
+        set_limit(primary, limit)
+        site.wait(lambda: pair.query(replica, "select pg_is_wal_replay_paused()") == "t\n"
+                  and pair.is_streaming(primary), "the replica streams, but does not replay")
+        story.wait_writes("the primary's restart")
+        assert replica.call("su", "-", "postgres", "-c", "is-replicating").returncode == 1
+        story.wait_warning("the paused replay")
+
+    pause_replay(150)
+    with story.undisturbed("the replica's restart"):
+        set_limit(replica, 150)
+
+    pause_replay(200)
+    story.cut_power()
+    site.wait(lambda: replica.status()["vips"][0]["holder"] is None, "the VIP has no holder")
+    assert not pair.was_following(replica)
+    set_limit(replica, 200)
+    story.fail_over()
 
 
 @pytest.mark.parametrize("fill", (

@@ -6,6 +6,7 @@ import glob
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -148,7 +149,10 @@ def test_a_dns_pair_whose_upstream_server_dies_behind_the_cache(site):
     assert resolve("two.example.org").endswith(ADDRESSES[other])
 
 
-def start_patroni(pair, name):
+PATRONI = "/patroni\0patroni.yml"
+
+
+def start_patroni(pair, name, timers):
     home = pair.cluster.directory / f"{name}-patroni"
     home.mkdir()
     shutil.chown(home, "postgres")
@@ -162,7 +166,7 @@ def start_patroni(pair, name):
         authentication={kind: {"username": "postgres"} for kind in ("superuser", "replication")})
     (home / "patroni.yml").write_text(json.dumps({
         **settings, "scope": "howto", "name": name, "etcd3": {"host": f"{CLIENT}:2379"},
-        "bootstrap": {"dcs": {"loop_wait": 1}, "initdb": ["no-sync"]}}))
+        "bootstrap": {"dcs": {"loop_wait": 1, **timers}, "initdb": ["no-sync"]}}))
     # The shell reaps PostgreSQL, and runs Patroni again whenever there is no file `stopped`.
     pair.spawn(name, "unshare", "--pid", "--mount-proc", "--kill-child", "setpriv",
                "--reuid=postgres", "--regid=postgres", "--clear-groups", "env", "-C", home,
@@ -171,68 +175,94 @@ def start_patroni(pair, name):
     return home / "patroni.yml"
 
 
-def stop_patroni(pair, name, number=signal.SIGTERM):
+def find_processes(pair, name, pattern=""):
+    """Returns the processes of a host whose command line matches."""
+    found = []
+    for pid in netns.run("ip", "netns", "pids", pair.hosts[name].ns.name).split():
+        with contextlib.suppress(OSError):
+            if re.search(pattern, pathlib.Path(f"/proc/{pid}/cmdline").read_text()):
+                found.append(int(pid))
+    return found
+
+
+def signal_processes(pair, name, number, pattern=""):
+    for pid in find_processes(pair, name, pattern):
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, number)
+
+
+def stop_patroni(pair, name):
     """Returns the file whose removal starts it again."""
     stopped = pair.cluster.directory / f"{name}-patroni/stopped"
     stopped.touch()
-    for pid in netns.run("ip", "netns", "pids", pair.hosts[name].ns.name).split():
-        with contextlib.suppress(OSError):
-            if pathlib.Path(f"/proc/{pid}/comm").read_text() == "patroni\n":
-                os.kill(int(pid), number)
+    signal_processes(pair, name, signal.SIGTERM, PATRONI)
     return stopped
 
 
-def test_postgresql_with_patroni(site):
-    pair = site("patroni", "patroni", "etcd")
+def has_role(pair, name, role):
+    return pair.ask("curl", "-sm", 2, "-o", "/dev/null", "-w", "%{http_code}",
+                    f"http://{ADDRESSES[name]}:8008/{role}") == "200"
+
+
+def connect(pair, address):
+    with pair.client.ns.inside():
+        connection = psycopg2.connect(host=address, user="postgres", connect_timeout=20)
+    connection.autocommit = True
+    return connection.cursor()
+
+
+def follow_patroni_page(site, **timers):
+    """Starts vipgossipd beside a running Patroni cluster. Returns the site, and a patroni.yml."""
+    pair = site("patroni", "patroni", "etcd", "curl")
     pair.cluster.directory.chmod(0o755)
     pair.cluster.closers.append(lambda: netns.empty(*(pair.hosts[name].ns.name for name in NODES)))
     pair.etcd()
-    files = [start_patroni(pair, name) for name in NODES]
+    files = [start_patroni(pair, name, timers) for name in NODES]
+    pair.wait(lambda: any(has_role(pair, name, "replica") for name in NODES), "a replica runs")
     pair.start()
+    return pair, files[0]
 
-    def connect(address):
-        with pair.client.ns.inside():
-            connection = psycopg2.connect(host=address, user="postgres", connect_timeout=20)
-        connection.autocommit = True
-        return connection.cursor()
+
+def test_postgresql_with_patroni(site):
+    pair, file = follow_patroni_page(site)
 
     def is_replica(address):
-        cursor = connect(address)
+        cursor = connect(pair, address)
         cursor.execute("select pg_is_in_recovery()")
         return cursor.fetchone()[0]
 
     def has_orders(address):
-        cursor = connect(address)
+        cursor = connect(pair, address)
         cursor.execute("select to_regclass('orders')")
         return cursor.fetchone()[0]
 
     primary, replica = pair.roles()
     assert (is_replica(VIP), is_replica(REPLICA)) == (False, True)
-    pooled = connect(VIP)
+    pooled = connect(pair, VIP)
     pooled.execute("create table orders (id int)")
     # Replication is asynchronous, and Patroni switches over to a replica that is not streaming yet.
     pair.wait(lambda: has_orders(REPLICA), "the replica has the table")
-    pair.wait(lambda: "Successfully" in pair.ask("patronictl", "-c", files[0], "switchover",
+    pair.wait(lambda: "Successfully" in pair.ask("patronictl", "-c", file, "switchover",
                                                  "--candidate", replica, "--force"), "a switchover")
     pair.cluster.wait_holder(replica, VIP, PATIENCE)
     pair.cluster.wait_holder(primary, REPLICA, PATIENCE)
     pair.wait_status("ok")
     with pytest.raises(psycopg2.OperationalError):
         pooled.execute("insert into orders values (1)")
-    connect(VIP).execute("insert into orders values (1)")
+    connect(pair, VIP).execute("insert into orders values (1)")
     assert is_replica(REPLICA)
 
     # Patroni is upgraded as its manual says. No VIP moves, and a session lives on.
     primary, replica = replica, primary
-    session, changes = connect(VIP), pair.cluster.changes()
-    assert "Success" in pair.ask("patronictl", "-c", files[0], "pause", "--wait")
+    session, changes = connect(pair, VIP), pair.cluster.changes()
+    assert "Success" in pair.ask("patronictl", "-c", file, "pause", "--wait")
     for name in (primary, replica):
         stopped = stop_patroni(pair, name)
         pair.wait_status("warning", name)
         time.sleep(2)
         stopped.unlink()
         pair.wait_status("ok")
-    assert "Success" in pair.ask("patronictl", "-c", files[0], "resume", "--wait")
+    assert "Success" in pair.ask("patronictl", "-c", file, "resume", "--wait")
     session.execute("insert into orders values (2)")
     assert pair.cluster.changes() == changes
 
@@ -240,7 +270,50 @@ def test_postgresql_with_patroni(site):
     stop_patroni(pair, primary)
     pair.wait(lambda: not is_replica(ADDRESSES[replica]), "the replica is promoted")
     pair.cluster.wait_holder(replica, VIP, 4)
-    connect(VIP).execute("insert into orders values (3)")
+    connect(pair, VIP).execute("insert into orders values (3)")
+
+
+def test_status_warns_while_the_patroni_primary_recovers_from_a_crash(site):
+    pair, _ = follow_patroni_page(site)
+    primary, _ = pair.roles()
+    changes = pair.cluster.changes(VIP)
+    # The recovery reads this file, and so lasts until the pipe is filled.
+    pipe = pair.cluster.directory / f"{primary}-patroni/data/pg_logical/replorigin_checkpoint"
+    content = pipe.read_bytes()
+    pipe.unlink()
+    os.mkfifo(pipe)
+    shutil.chown(pipe, "postgres")
+    signal_processes(pair, primary, signal.SIGKILL, "^postgres: .*background writer")
+    pair.wait_status("warning")
+    with pytest.raises(psycopg2.OperationalError, match="recovery mode"):
+        connect(pair, VIP)
+    assert has_role(pair, primary, "primary")
+    pipe.write_bytes(content)
+    pair.wait_status("ok")
+    connect(pair, VIP).execute("create table orders (id int)")
+    assert pair.cluster.changes(VIP) == changes
+
+
+@pytest.mark.two_holders("a frozen holder")
+def test_a_patroni_primary_that_gets_its_lock_back_needs_no_take(site):
+    """The primary resumes from a freeze just after its successor has been stopped."""
+    pair, _ = follow_patroni_page(site, ttl=10, retry_timeout=4)
+    old, new = pair.roles()
+    signal_processes(pair, old, signal.SIGSTOP)
+    pair.cluster.net.isolate(old)
+    pair.wait(lambda: new in pair.cluster.holders(VIP), "the replica has been promoted")
+    stop_patroni(pair, new)
+    pair.wait(lambda: not find_processes(pair, new, PATRONI), "the successor has stopped")
+    pair.cluster.net.heal()
+    signal_processes(pair, old, signal.SIGCONT)
+
+    def accepts_writes():
+        with contextlib.suppress(psycopg2.Error):
+            connect(pair, VIP).execute("create table if not exists orders (id int)")
+            return True
+
+    pair.wait(lambda: pair.cluster.holders(VIP) == {old} and has_role(pair, old, "primary")
+              and accepts_writes(), "the old primary serves")
 
 
 def make_k3s_authorities(tls):

@@ -201,7 +201,7 @@ systemctl start patroni@15-main
                 "systemctl reload patroni@15-main\n", block(CONFIGURATION),
                 block("systemctl restart vipgossipd"))
     primary, replica = site.roles(VIP)
-    site.assert_configured([VIP, OTHER], ["primary", "replica", "patroni"])
+    site.assert_configured([VIP, OTHER], ["primary", "replica", "patroni", "postgresql"])
     assert site.roles(OTHER) == [replica, primary]
     for host, address, is_replica in ((primary, VIP, "f"), (replica, OTHER, "t")):
         assert host.paste("cd /; sudo -u postgres psql -Atc 'select pg_is_in_recovery()'\n") == \

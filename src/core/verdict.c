@@ -399,7 +399,7 @@ static bool may_serve_without_holding(const struct subject *subject, uint64_t oc
 
 /* Returns true if a live candidate is known to lack the VIP's role. A peer's record names only the
  * check that failed last. But with fail_open, a peer that has the role is ready even while it is
- * unhealthy or drained, unless it waits for a retry [SPEC R51, R165]. */
+ * unhealthy or drained, unless it waits for a retry or reports a delay [SPEC R51, R53, R165]. */
 static bool is_without_role(const struct core *core, uint8_t vip, uint8_t node)
 {
     const uint64_t checks = group_checks(core, vip);
@@ -414,7 +414,8 @@ static bool is_without_role(const struct core *core, uint8_t vip, uint8_t node)
     return !is_self && failed != ID_NONE &&
            (obstacle == CAUSE_UNHEALTHY || obstacle == CAUSE_DRAINED) &&
            health_fails_open(core, vip) && (checks & core->config.holder_only) == 0 &&
-           members_entry(core, node, vip)->ready == VIP_READY_NO;
+           members_entry(core, node, vip)->ready == VIP_READY_NO &&
+           members_entry(core, node, vip)->delay.seconds == 0;
 }
 
 /* A missing role comes before a node's other obstacles: without a primary, a check of the

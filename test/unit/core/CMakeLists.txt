@@ -29,7 +29,7 @@ vg_units(
 # Simulated clusters.
 vg_units(
   beat_idle.c core_chaos.c reconfigure_orders.c
-  verdict.c
+  verdict.c verdict_role.c
   conflicts/leftover.c conflicts/linkprobe.c conflicts/linkprobe_isolation.c
   conflicts/stranded.c
   detection/probes_failover.c detection/reach.c

@@ -166,8 +166,8 @@ const struct command command_rows[] = {
         .run = take_command,
         .usage = "take [--vip NAME] [--wait DURATION] [--json] [--release]",
         .help = "move VIPs to this node, whatever the priorities;\n"
-                "they stay while the node is healthy, until --release, a drain, a restart or a\n"
-                "take on another node. --wait returns when this node serves them.\n"
+                "they stay until --release, a failover, a drain, a restart or a take on\n"
+                "another node. --wait returns when this node serves them.\n"
                 "DURATION is a whole number followed by ms, s, m or h",
         .flags = FLAG_VIP | FLAG_WAIT | FLAG_JSON | FLAG_RELEASE,
     },

@@ -69,7 +69,8 @@ void problems_find_second_primary(const struct view *view, const struct snapshot
         view,
         "find the node with the current data, and demote the others; %s. If several nodes "
         "may have this role, as replicas do, set " SETTING("preempt = true")
-        " for the VIP on every node; container checks and pools do not need it. It turns failback "
-        "on, so if those nodes all accept writes, also set " SETTING("preempt_delay = never"),
+        " for the VIP on every node; container checks and pools do not need it. That setting turns "
+        "failback on, so if those nodes all accept writes, also set " SETTING(
+                "preempt_delay = never"),
         advise_take(view, vip).text);
 }

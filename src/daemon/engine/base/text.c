@@ -137,7 +137,6 @@ const char *text_past(enum reason reason, const char *why)
         [REASON_HOLDER_CUT_OFF] = "the holder was cut off from the VIP's network",
         [REASON_HOLDER_UNHEALTHY] = "the holder was unhealthy",
         [REASON_HOLDER_DRAINED] = "the holder was drained",
-        [REASON_TAKE_ENDED] = "the take was released, or its node was drained or went down",
         [REASON_SPREAD] = "the VIPs were shared evenly",
         [REASON_SPLIT_BRAIN] = "split brain: another node held the VIP too",
         [REASON_RETIRED] = "the VIP was no longer configured on this node",

@@ -93,6 +93,20 @@ static void test_a_shared_backend_that_fails_and_recovers_moves_nothing(void **)
     }
 }
 
+static void test_a_shared_backend_that_fails_and_recovers_does_not_end_a_take(void **)
+{
+    int16_t weight = 0;
+    for (unsigned i = 0; i < NODES * NODES; i++) {
+        struct cluster *cluster = start_checked(&weight);
+        cluster_take(cluster, C, 1, false);
+        cluster_run(cluster, NS_PER_S);
+        cluster_mark(cluster);
+        run_checks(cluster, (uint8_t)(i % NODES), 7, 6);
+        run_checks(cluster, (uint8_t)(i / NODES), 0, 6);
+        expect(cluster, C, 0, 0);
+    }
+}
+
 static void test_a_check_that_fails_on_the_holder_alone_moves_the_vip_at_once(void **)
 {
     int16_t weight = 0;
@@ -545,6 +559,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_shared_backend_that_fails_and_recovers_moves_nothing),
+        cmocka_unit_test(test_a_shared_backend_that_fails_and_recovers_does_not_end_a_take),
         cmocka_unit_test(test_a_check_that_fails_on_the_holder_alone_moves_the_vip_at_once),
         cmocka_unit_test(test_a_successor_takes_over_when_its_check_passes_again),
         cmocka_unit_test(test_a_holder_that_passes_once_and_fails_again_hands_over),

@@ -31,7 +31,7 @@ static const struct {
     [KIND_FAIL] = {"fail", "recover", 6},      [KIND_WEIGH] = {"weigh", "unweigh", 10},
     [KIND_DRAIN] = {"drain", "undrain", 3},    [KIND_DEMOTE] = {"demote", "promote", 4},
     [KIND_TAKE] = {"take", nullptr, 15},       [KIND_RELEASE] = {"release", nullptr, 2},
-    [KIND_RELOAD] = {"reload", nullptr, 1},    [KIND_RESPELL] = {"respell", nullptr, 12},
+    [KIND_RELOAD] = {"reload", nullptr, 1},    [KIND_RESPELL] = {"respell", nullptr, 40},
     [KIND_WAIT] = {"wait", nullptr, 25},
 };
 
@@ -96,6 +96,9 @@ static struct step draw_step(struct history *history)
     for (;;) {
         struct step step = {.kind = (enum kind)draw(history, KIND_COUNT)};
         step.node = (uint8_t)draw(history, world->setup.node_count);
+        if (step.kind == KIND_RESPELL) {
+            step.shift = (uint8_t)(1 + draw(history, SPELLING_COUNT - 1));
+        }
         if (step.kind < KIND_TAKE) {
             const bool may_hit_all =
                 step.kind == KIND_CRASH || (step.kind >= KIND_DOWN && step.kind <= KIND_FAIL);
@@ -252,7 +255,7 @@ static void test_a_pair_needs_the_setting_only_on_the_preferred_node(void **)
 
 static void test_a_reload_to_another_spelling_moves_nothing(void **)
 {
-    run_histories(1, (struct setup){.is_respelt = true});
+    run_histories(2, (struct setup){.is_respelt = true});
 }
 
 static void test_a_second_primary_gets_the_vip_only_by_a_take(void **)

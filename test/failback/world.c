@@ -132,10 +132,13 @@ static void change_node(struct world *world, const struct step *step, uint8_t no
     }
 }
 
-static void command_node(struct world *world, enum kind kind, uint8_t node)
+static void command_node(struct world *world, const struct step *step)
 {
+    const enum kind kind = step->kind;
+    const uint8_t node = step->node;
     if (kind == KIND_RESPELL) {
-        spell(world, node, (enum spelling)((world->spellings[node] + 1) % SPELLING_COUNT));
+        spell(world, node,
+              (enum spelling)((world->spellings[node] + step->shift) % SPELLING_COUNT));
     }
     if (kind == KIND_RESPELL || kind == KIND_RELOAD) {
         assert_true(cluster_reload(world->cluster, node));
@@ -163,7 +166,7 @@ void world_step(struct world *world, const struct step *step)
     const uint8_t count = world->setup.node_count;
     world->facts.removed = world->facts.added = world->facts.taker = 0;
     if (step->kind >= KIND_TAKE) {
-        command_node(world, step->kind, step->node);
+        command_node(world, step);
     } else {
         for (uint8_t turn = 0; turn < (step->hits_all ? count : 1); turn++) {
             cluster_run(world->cluster, step->ends && turn > 0 ? TURN_NS : 0);

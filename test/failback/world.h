@@ -24,7 +24,7 @@ enum kind : uint8_t {
     KIND_TAKE,
     KIND_RELEASE,
     KIND_RELOAD,
-    KIND_RESPELL, /* a reload with the next spelling */
+    KIND_RESPELL, /* a reload with another spelling */
     KIND_WAIT,    /* for longer than a switchover may have two primaries */
     KIND_COUNT,
 };
@@ -32,6 +32,7 @@ enum kind : uint8_t {
 struct step {
     enum kind kind;
     uint8_t node;
+    uint8_t shift; /* of the spelling, for KIND_RESPELL */
     bool ends;
     bool is_brief; /* the next step follows before the cluster has settled */
     bool hits_all; /* every node at once. They recover in turn, beginning with `node` */
